@@ -6,6 +6,8 @@ import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.events.EventFile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
@@ -17,13 +19,14 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The actions of mqctl and the events of all nodes, in the order of their times. */
 public final class Timeline implements AutoCloseable {
@@ -32,6 +35,9 @@ public final class Timeline implements AutoCloseable {
   private static final long HOLD_MILLIS = 100;
 
   private static final int MAX_WAITING = 16_384;
+
+  /** While nothing else happens, the exits of nodes are looked for only once in so many passes. */
+  private static final int QUIET_PASSES = 10;
 
   /**
    * What has happened so far.
@@ -66,9 +72,10 @@ public final class Timeline implements AutoCloseable {
     Set<NodeEvent> events = new LinkedHashSet<>(answered.events());
     state.nodeIds().forEach(node -> events.addAll(read(folder.events(node))));
     // These come last, so that they include the cause of every event above.
-    events.addAll(exits(state));
+    Map<NodeId, List<ExitFile.End>> ends = ends(state);
+    events.addAll(exits(ends));
     events.addAll(read(actions));
-    return new Past(inOrder(events), gaps(state, answered.missing()));
+    return new Past(inOrder(events), gaps(state, answered.missing(), ends));
   }
 
   /** Saves the events that only the sidecar of another program has, before it is stopped. */
@@ -89,9 +96,15 @@ public final class Timeline implements AutoCloseable {
     }
   }
 
-  private List<NodeEvent> exits(ClusterState state) {
-    return state.nodeIds().stream()
-        .flatMap(node -> Actions.exits(node, new ExitFile(folder, node).read(state)).stream())
+  private Map<NodeId, List<ExitFile.End>> ends(ClusterState state) {
+    Map<NodeId, List<ExitFile.End>> ends = new TreeMap<>();
+    state.nodeIds().forEach(node -> ends.put(node, new ExitFile(folder, node).read(state)));
+    return ends;
+  }
+
+  private static List<NodeEvent> exits(Map<NodeId, List<ExitFile.End>> ends) {
+    return ends.keySet().stream()
+        .flatMap(node -> Actions.exits(node, ends.get(node)).stream())
         .toList();
   }
 
@@ -104,7 +117,8 @@ public final class Timeline implements AutoCloseable {
         .toList();
   }
 
-  private List<String> gaps(ClusterState state, List<NodeId> silent) {
+  private List<String> gaps(
+      ClusterState state, List<NodeId> silent, Map<NodeId, List<ExitFile.End>> ends) {
     List<String> gaps = new ArrayList<>();
     if (state.attachment().isPresent()) {
       gaps.add(
@@ -116,12 +130,12 @@ public final class Timeline implements AutoCloseable {
     List<NodeId> missing = silent.stream().filter(id -> !isSaved(state, state.node(id))).toList();
     if (!missing.isEmpty()) {
       gaps.add(
-          missing.stream().map(NodeId::toString).collect(Collectors.joining(", "))
+          NodeNames.join(", ", missing)
               + (missing.size() == 1 ? " is" : " are")
               + " not answering, so some events are missing.");
     }
     for (NodeId node : state.nodeIds()) {
-      if (new ExitFile(folder, node).read(state).stream().anyMatch(end -> end.code().isEmpty())) {
+      if (ends.get(node).stream().anyMatch(end -> end.code().isEmpty())) {
         gaps.add(node + " has died at an unknown time; mqctl has not stopped it.");
       }
     }
@@ -163,6 +177,7 @@ public final class Timeline implements AutoCloseable {
     private List<NodeEvent> recorded = List.of();
     private long recordedSize = -1;
     private Set<NodeEvent> local = Set.of();
+    private int quietPasses;
 
     Follower(Set<NodeEvent> past, Consumer<NodeEvent> listener) {
       this.past = past;
@@ -179,12 +194,7 @@ public final class Timeline implements AutoCloseable {
 
     void run() {
       try {
-        while (true) {
-          Thread.sleep(HOLD_MILLIS);
-          pass();
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+        Threads.repeat(HOLD_MILLIS, this::pass);
       } catch (ClusterException e) {
         // The cluster has been removed.
       }
@@ -194,7 +204,11 @@ public final class Timeline implements AutoCloseable {
     private void pass() {
       List<NodeEvent> waiting = new ArrayList<>(held);
       arrivals.drainTo(waiting);
-      waiting.addAll(newLocalEvents());
+      // An exit may be the cause of an event that waits, and must then come before it.
+      if (!waiting.isEmpty() || actions.size() != recordedSize || ++quietPasses == QUIET_PASSES) {
+        quietPasses = 0;
+        waiting.addAll(newLocalEvents());
+      }
       waiting.removeIf(past::contains);
       List<NodeEvent> ordered = inOrder(waiting);
       int due = held.isEmpty() ? 0 : ordered.lastIndexOf(held.getLast()) + 1;
@@ -210,7 +224,7 @@ public final class Timeline implements AutoCloseable {
       }
       Set<NodeEvent> before = local;
       local = new LinkedHashSet<>(recorded);
-      folder.read().map(Timeline.this::exits).ifPresent(local::addAll);
+      folder.read().map(state -> exits(ends(state))).ifPresent(local::addAll);
       return local.stream().filter(event -> !before.contains(event)).toList();
     }
   }
