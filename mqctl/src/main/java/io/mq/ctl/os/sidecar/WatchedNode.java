@@ -61,10 +61,10 @@ final class WatchedNode implements AutoCloseable {
   private record Polled(Status status, Optional<ProcessHandle> process) {}
 
   /**
-   * What the latest request has found, whoever has made it.
+   * The result of the latest request for the node's status, by the polling thread or by mqctl.
    *
-   * @param askedNanos since the epoch
-   * @param status empty if it has failed
+   * @param askedNanos when the request began, since the epoch
+   * @param status empty if the request has failed
    */
   record Latest(long askedNanos, Optional<Status> status) {}
 

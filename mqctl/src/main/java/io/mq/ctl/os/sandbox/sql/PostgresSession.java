@@ -80,7 +80,8 @@ final class PostgresSession implements SqlSession {
       }
       run = run.isEmpty() ? word : run;
     }
-    // Without Sync or Flush the request goes on, and its Bind is in a later segment.
+    // A statement that is only prepared names the request if the client sends on without waiting
+    // (no Sync or Flush): it is then about to run it, in a later segment.
     return Request.of(run.isEmpty() && !awaitsReply ? parsed : run);
   }
 

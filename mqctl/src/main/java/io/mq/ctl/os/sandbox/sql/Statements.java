@@ -37,7 +37,7 @@ public final class Statements {
     }
   }
 
-  /** Returns an empty word for an unknown statement. */
+  /** Returns the statement's first word, or "" if it was never seen or has been forgotten. */
   String get(SqlSession session, String name) {
     Key key = new Key(session, name);
     String word = words.get(key);
