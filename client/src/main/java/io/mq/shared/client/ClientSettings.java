@@ -47,105 +47,77 @@ public record ClientSettings(
 
   /** Returns a copy with other credentials. */
   public ClientSettings withCredentials(Credentials other) {
-    return new ClientSettings(
-        connectTimeoutMillis,
-        tryTimeoutMillis,
-        deadlineMillis,
-        followsRedirects,
-        maxIdleConnections,
-        asksForLeader,
-        other,
-        dialer);
+    return withAccess(other, dialer);
   }
 
   /** Returns a copy with another dialer. */
   public ClientSettings withDialer(Dialer other) {
-    return new ClientSettings(
-        connectTimeoutMillis,
-        tryTimeoutMillis,
-        deadlineMillis,
-        followsRedirects,
-        maxIdleConnections,
-        asksForLeader,
-        credentials,
-        other);
+    return withAccess(credentials, other);
   }
 
   /** Returns a copy that gives each connection and each first attempt more time. */
   public ClientSettings withExtraMillis(int millis) {
-    return new ClientSettings(
-        connectTimeoutMillis + millis,
-        tryTimeoutMillis + millis,
-        deadlineMillis,
-        followsRedirects,
-        maxIdleConnections,
-        asksForLeader,
-        credentials,
-        dialer);
+    return withTimeouts(connectTimeoutMillis + millis, tryTimeoutMillis + millis, deadlineMillis);
   }
 
   /** Returns a copy with another deadline. */
   public ClientSettings withDeadlineMillis(int millis) {
-    return new ClientSettings(
-        connectTimeoutMillis,
-        tryTimeoutMillis,
-        millis,
-        followsRedirects,
-        maxIdleConnections,
-        asksForLeader,
-        credentials,
-        dialer);
+    return withTimeouts(connectTimeoutMillis, tryTimeoutMillis, millis);
   }
 
   /** Returns a copy with another timeout of the first attempt. */
   public ClientSettings withTryTimeoutMillis(int millis) {
-    return new ClientSettings(
-        connectTimeoutMillis,
-        millis,
-        deadlineMillis,
-        followsRedirects,
-        maxIdleConnections,
-        asksForLeader,
-        credentials,
-        dialer);
+    return withTimeouts(connectTimeoutMillis, millis, deadlineMillis);
   }
 
   /** Returns a copy that only uses the given nodes. */
   public ClientSettings withoutRedirects() {
-    return new ClientSettings(
-        connectTimeoutMillis,
-        tryTimeoutMillis,
-        deadlineMillis,
-        false,
-        maxIdleConnections,
-        false,
-        credentials,
-        dialer);
+    return withRouting(false, maxIdleConnections, false);
   }
 
   /** Returns a copy that keeps more idle connections. */
   public ClientSettings withMaxIdleConnections(int connections) {
+    return withRouting(followsRedirects, connections, asksForLeader);
+  }
+
+  /** Returns a copy that finds the leader with {@code GET /status}. */
+  public ClientSettings askingForLeader() {
+    return withRouting(followsRedirects, maxIdleConnections, true);
+  }
+
+  private ClientSettings withTimeouts(int connect, int firstTry, int deadline) {
     return new ClientSettings(
-        connectTimeoutMillis,
-        tryTimeoutMillis,
-        deadlineMillis,
+        connect,
+        firstTry,
+        deadline,
         followsRedirects,
-        connections,
+        maxIdleConnections,
         asksForLeader,
         credentials,
         dialer);
   }
 
-  /** Returns a copy that finds the leader with {@code GET /status}. */
-  public ClientSettings askingForLeader() {
+  private ClientSettings withRouting(boolean follows, int maxIdle, boolean asks) {
+    return new ClientSettings(
+        connectTimeoutMillis,
+        tryTimeoutMillis,
+        deadlineMillis,
+        follows,
+        maxIdle,
+        asks,
+        credentials,
+        dialer);
+  }
+
+  private ClientSettings withAccess(Credentials newCredentials, Dialer newDialer) {
     return new ClientSettings(
         connectTimeoutMillis,
         tryTimeoutMillis,
         deadlineMillis,
         followsRedirects,
         maxIdleConnections,
-        true,
-        credentials,
-        dialer);
+        asksForLeader,
+        newCredentials,
+        newDialer);
   }
 }

@@ -9,11 +9,9 @@ import static io.mq.shared.client.Changes.topicPath;
 import io.mq.shared.client.Call.Reader;
 import io.mq.shared.client.Call.Retry;
 import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -370,16 +368,7 @@ public final class MqSession implements AutoCloseable {
   public Outcome<List<TopicInfo>> topics() {
     Deadline deadline = deadline();
     Outcome<List<TopicInfo>> topics =
-        ask(
-            HttpRequest.of("GET", "/v1/topics"),
-            response -> {
-              List<TopicInfo> all = new ArrayList<>();
-              for (JsonObject each : response.json().objects("topics")) {
-                all.add(Replies.info(each));
-              }
-              return all;
-            },
-            deadline);
+        ask(HttpRequest.of("GET", "/v1/topics"), Replies::topics, deadline);
     if (isRefused(topics, ErrorCode.NOT_FOUND) && client.route().leadsToOtherProgram()) {
       return topicNames(deadline)
           .map(

@@ -13,7 +13,20 @@ import java.util.List;
 /** Reads the results of successful operations. */
 final class Replies {
 
+  private interface Element<T> {
+    T read(JsonObject json) throws IOException;
+  }
+
   private Replies() {}
+
+  private static <T> List<T> each(Reply response, String list, Element<T> element)
+      throws IOException {
+    List<T> all = new ArrayList<>();
+    for (JsonObject json : response.json().objects(list)) {
+      all.add(element.read(json));
+    }
+    return all;
+  }
 
   /** Returns the message of a get, which is a take of one message in a shared request. */
   static String message(Reply response) throws IOException {
@@ -24,27 +37,15 @@ final class Replies {
   }
 
   static List<String> messages(Reply response) throws IOException {
-    List<String> messages = new ArrayList<>();
-    for (JsonObject each : response.json().objects("messages")) {
-      messages.add(text(each));
-    }
-    return messages;
+    return each(response, "messages", Replies::text);
   }
 
   static List<PeekedMessage> peeked(Reply response) throws IOException {
-    List<PeekedMessage> messages = new ArrayList<>();
-    for (JsonObject each : response.json().objects("messages")) {
-      messages.add(new PeekedMessage(each.number("id"), text(each)));
-    }
-    return messages;
+    return each(response, "messages", it -> new PeekedMessage(it.number("id"), text(it)));
   }
 
   static List<LeasedBytes> leased(Reply response) throws IOException {
-    List<LeasedBytes> messages = new ArrayList<>();
-    for (JsonObject each : response.json().objects("messages")) {
-      messages.add(new LeasedBytes(each.text("receipt"), bytes(each)));
-    }
-    return messages;
+    return each(response, "messages", it -> new LeasedBytes(it.text("receipt"), bytes(it)));
   }
 
   private static String text(JsonObject message) throws IOException {
@@ -69,15 +70,15 @@ final class Replies {
   }
 
   static List<MqMessage> delivered(Reply response) throws IOException {
-    List<MqMessage> messages = new ArrayList<>();
-    for (JsonObject each : response.json().objects("messages")) {
-      messages.add(new MqMessage(each));
-    }
-    return messages;
+    return each(response, "messages", MqMessage::new);
   }
 
   static List<String> stale(Reply response) throws IOException {
     return response.json().texts("stale");
+  }
+
+  static List<TopicInfo> topics(Reply response) throws IOException {
+    return each(response, "topics", Replies::info);
   }
 
   static TopicInfo info(JsonObject json) throws IOException {

@@ -106,7 +106,7 @@ class FaultsIT {
       cluster.startAll();
       RealNode next = cluster.awaitLeader();
       RealNode victim = cluster.nodes().stream().filter(n -> n != next).findFirst().orElseThrow();
-      cluster.fault(victim, disk(new TornTail()));
+      cluster.fault(victim, disk(new TornTail(0)));
       try (MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
         putMillis(client.session(), 20);
         waitFor("the torn write ended " + victim.id()).until(() -> !victim.isAlive());

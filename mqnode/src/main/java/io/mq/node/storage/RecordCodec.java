@@ -84,21 +84,15 @@ public final class RecordCodec {
         yield Frame.seal(frame.putInt(seal.continued() ? 1 : 0).putInt(0));
       }
       case LogRecord.Header header -> encodeHeader(header);
-      case LogRecord.Owner owner -> {
-        byte[] cluster = owner.identity().clusterId().getBytes(StandardCharsets.UTF_8);
-        ByteBuffer frame = Frame.allocate(OWNER, 8 + 4 + 8 + 4 + 2 + cluster.length);
-        putOwner(frame, owner.salt(), owner.identity(), cluster);
-        yield Frame.seal(frame);
-      }
+      case LogRecord.Owner owner ->
+          Frame.seal(beginOwned(OWNER, owner.salt(), owner.identity(), 0));
     };
   }
 
   private static ByteBuffer encodeHeader(LogRecord.Header header) {
-    byte[] cluster = header.identity().clusterId().getBytes(StandardCharsets.UTF_8);
-    int fixed = 8 + 4 + 8 + 4 + 2 + cluster.length + 8 + 8 + 8 + 12;
     ByteBuffer mark = header.mark().encode();
-    ByteBuffer frame = Frame.allocate(SEGMENT_HEADER, fixed + mark.remaining());
-    putOwner(frame, header.salt(), header.identity(), cluster);
+    int restBytes = 8 + 8 + 8 + 12 + mark.remaining();
+    ByteBuffer frame = beginOwned(SEGMENT_HEADER, header.salt(), header.identity(), restBytes);
     frame.putLong(header.segment()).putLong(header.previousBatch());
     frame.putLong(header.last().value());
     putHardState(frame, header.hardState());
@@ -185,9 +179,12 @@ public final class RecordCodec {
     };
   }
 
-  public static void putOwner(ByteBuffer to, long salt, Identity identity, byte[] cluster) {
-    to.putLong(MAGIC).putInt(LAYOUT).putLong(salt).putInt(identity.nodeId().number());
-    to.putShort((short) cluster.length).put(cluster);
+  /** Returns a frame that begins with an owner, and has room for {@code restBytes} more. */
+  public static ByteBuffer beginOwned(byte type, long salt, Identity identity, int restBytes) {
+    byte[] cluster = identity.clusterId().getBytes(StandardCharsets.UTF_8);
+    ByteBuffer frame = Frame.allocate(type, 8 + 4 + 8 + 4 + 2 + cluster.length + restBytes);
+    frame.putLong(MAGIC).putInt(LAYOUT).putLong(salt).putInt(identity.nodeId().number());
+    return frame.putShort((short) cluster.length).put(cluster);
   }
 
   public static LogRecord.Owner getOwner(ByteBuffer from) throws LogRefusedException {

@@ -113,11 +113,6 @@ public sealed interface Effect {
     public FullDisk {
       FaultFields.checkRange("calls", calls, 0, 1_000_000);
     }
-
-    /** Rejects writes for as long as it is active. */
-    public FullDisk() {
-      this(0);
-    }
   }
 
   /** Flips one bit in some writes. The node detects it when it reads its log again. */
@@ -137,11 +132,6 @@ public sealed interface Effect {
     /** Checks the range. */
     public TornTail {
       FaultFields.checkRange("atFsync", atFsync, 0, 1_000_000);
-    }
-
-    /** Cuts the power in the next write. */
-    public TornTail() {
-      this(0);
     }
   }
 

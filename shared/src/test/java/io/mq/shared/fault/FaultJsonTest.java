@@ -52,8 +52,8 @@ final class FaultJsonTest {
     assertEquals(
         "{\"rate\":0.5,\"calls\":0,\"keepsBytes\":false}",
         Json.write(new Effect.FailForce(0.5, 0, false).parameters()));
-    assertEquals("{\"calls\":0}", Json.write(new Effect.FullDisk().parameters()));
-    assertEquals("{\"atFsync\":0}", Json.write(new Effect.TornTail().parameters()));
+    assertEquals("{\"calls\":0}", Json.write(new Effect.FullDisk(0).parameters()));
+    assertEquals("{\"atFsync\":0}", Json.write(new Effect.TornTail(0).parameters()));
   }
 
   @Test

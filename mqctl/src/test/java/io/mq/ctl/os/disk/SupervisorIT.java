@@ -310,7 +310,7 @@ final class SupervisorIT {
         "fork() and wait()",
         "assert getpid() == 1; fork() or time.sleep(100)",
         "write(open('../link', O_WRONLY | O_TRUNC), b'x'); put('%s/b', 'new')".formatted(mount));
-    inject(new FullDisk());
+    inject(new FullDisk(0));
     assertEquals("ENOSPC", program.attempt("put('c', 'x')"));
 
     program.losePower();
@@ -437,7 +437,7 @@ final class SupervisorIT {
   @Test
   void on_a_full_disk_files_can_be_overwritten_but_not_grow() throws Exception {
     start("put('a', 'old')");
-    inject(new FullDisk());
+    inject(new FullDisk(0));
 
     assertEquals("ENOSPC", program.attempt("put('a', 'more')"));
     assertEquals("ENOSPC", program.attempt("posix_fallocate(open('a', O_WRONLY), 0, 9000)"));
@@ -451,7 +451,7 @@ final class SupervisorIT {
   void a_full_disk_makes_a_write_short_before_it_fails_one() throws Exception {
     start(
         "for n in 'ab': put(n, 'x' * 4000)", "a, b = (open(n, O_WRONLY | O_APPEND) for n in 'ab')");
-    inject(new FullDisk());
+    inject(new FullDisk(0));
 
     program.run(
         "assert write(a, b'y' * 500) == 96",
@@ -498,7 +498,7 @@ final class SupervisorIT {
   @Test
   void a_torn_tail_leaves_the_first_page_of_a_write() throws Exception {
     start("put('a', '01', True)");
-    inject(new TornTail());
+    inject(new TornTail(0));
 
     assertNull(program.attempt("put('a', 'x' * 5000)"));
 
@@ -532,7 +532,7 @@ final class SupervisorIT {
   @Test
   void a_torn_write_into_a_file_that_is_rewritten_in_place_names_the_truncation() throws Exception {
     start("put('a', 'old', True)");
-    inject(new TornTail());
+    inject(new TornTail(0));
 
     assertNull(program.attempt("write(open('a', O_WRONLY | O_TRUNC), b'12')"));
 

@@ -16,13 +16,21 @@ public sealed interface RepairMessage extends SnapshotMessage {
     return Term.ZERO;
   }
 
-  /** Requests the committed entries after an index, up to {@code last}, for a damaged file. */
-  record Fetch(long after, long last) implements RepairMessage {
-    @Override
-    public String describe() {
-      return "entries after " + after + " up to " + last + " wanted for a repair";
-    }
+  @Override
+  default String describe() {
+    return switch (this) {
+      case Fetch(long after, long last) ->
+          "entries after " + after + " up to " + last + " wanted for a repair";
+      case Fetched(long after, long upTo, List<Entry> entries) ->
+          entries.size() + " entries after " + after + " up to " + upTo + " for a repair";
+      case HealthQuery() -> "disk health?";
+      case Health(boolean isIntact, boolean hasRoom) ->
+          "disk " + (isIntact ? "intact" : "damaged") + (hasRoom ? "" : ", nearly full");
+    };
   }
+
+  /** Requests the committed entries after an index, up to {@code last}, for a damaged file. */
+  record Fetch(long after, long last) implements RepairMessage {}
 
   /**
    * Answers a {@link Fetch}.
@@ -30,20 +38,10 @@ public sealed interface RepairMessage extends SnapshotMessage {
    * @param entries those after {@code after} and up to {@code upTo} that the sender has and can
    *     read
    */
-  record Fetched(long after, long upTo, List<Entry> entries) implements RepairMessage {
-    @Override
-    public String describe() {
-      return entries.size() + " entries after " + after + " up to " + upTo + " for a repair";
-    }
-  }
+  record Fetched(long after, long upTo, List<Entry> entries) implements RepairMessage {}
 
   /** Asks a follower for its {@link Health}. */
-  record HealthQuery() implements RepairMessage {
-    @Override
-    public String describe() {
-      return "disk health?";
-    }
-  }
+  record HealthQuery() implements RepairMessage {}
 
   /**
    * The state of a node's disk.
@@ -56,11 +54,6 @@ public sealed interface RepairMessage extends SnapshotMessage {
     /** Returns a higher number for a better leader. Damage weighs more: it also stops consumers. */
     public int rank() {
       return (isIntact ? 2 : 0) + (hasRoom ? 1 : 0);
-    }
-
-    @Override
-    public String describe() {
-      return "disk " + (isIntact ? "intact" : "damaged") + (hasRoom ? "" : ", nearly full");
     }
   }
 }

@@ -19,11 +19,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.ResourceBundle;
 
 /** Turns the state of a node into the metrics of one scrape. */
 final class Samples {
 
   private static final double MILLIS_PER_SECOND = 1000;
+
+  private static final ResourceBundle HELP =
+      ResourceBundle.getBundle("io.mq.node.server.monitor.samples");
 
   private final List<MetricSnapshot> finished = new ArrayList<>();
   private final Map<String, GaugeSnapshot.Builder> gauges = new LinkedHashMap<>();
@@ -36,8 +40,8 @@ final class Samples {
 
   /** Adds what the probes say. */
   void addProbes(boolean isLive, boolean isReady) {
-    flag("mq_live", "1 if /livez succeeds.", isLive);
-    flag("mq_ready", "1 if /readyz succeeds.", isReady);
+    flag("mq_live", isLive);
+    flag("mq_ready", isReady);
   }
 
   /** Adds the state of Raft, and what the replica knows about its memory and disk. */
@@ -45,35 +49,18 @@ final class Samples {
     RaftStatus raft = status.raft();
     LogIndex committed = status.catchUp().commitIndex();
     boolean leads = raft.role() == RaftStatus.RoleName.LEADER;
-    flag(
-        "mq_has_leader",
-        "1 if this node leads or reaches its leader.",
-        status.catchUp().hasLeader());
-    flag("mq_is_leader", "1 if this node is the leader.", leads);
-    gauge("mq_term", "The current term of Raft.", raft.term().value());
-    gauge(
-        "mq_commit_index", "Last entry that this node has committed.", raft.commitIndex().value());
-    gauge(
-        "mq_commit_lag_entries",
-        "Entries that the leader has committed and this node has not.",
-        lag(raft.commitIndex(), committed));
-    gauge(
-        "mq_apply_lag_entries",
-        "Entries that the leader has committed and this node has not applied.",
-        lag(status.appliedIndex(), committed));
-    gauge("mq_pending_requests", "Requests that wait for the replica.", status.pendingRequests());
-    gauge(
-        "mq_pending_write_seconds",
-        "Age of the oldest write to the log that is not durable.",
-        raft.pendingWriteTicks() * tickMillis / MILLIS_PER_SECOND);
-    flag("mq_repairing", "1 while this node lacks lost data and cannot vote.", raft.repairing());
-    flag(
-        "mq_damaged", "1 while a file is known to be damaged.", !status.disk().damaged().isEmpty());
-    flag(
-        "mq_diverged",
-        "1 while this node does not serve because its queues differ from those of others.",
-        status.divergence().isPresent());
-    gauge("mq_messages", "Messages in all topics.", status.messages());
+    flag("mq_has_leader", status.catchUp().hasLeader());
+    flag("mq_is_leader", leads);
+    gauge("mq_term", raft.term().value());
+    gauge("mq_commit_index", raft.commitIndex().value());
+    gauge("mq_commit_lag_entries", lag(raft.commitIndex(), committed));
+    gauge("mq_apply_lag_entries", lag(status.appliedIndex(), committed));
+    gauge("mq_pending_requests", status.pendingRequests());
+    gauge("mq_pending_write_seconds", raft.pendingWriteTicks() * tickMillis / MILLIS_PER_SECOND);
+    flag("mq_repairing", raft.repairing());
+    flag("mq_damaged", !status.disk().damaged().isEmpty());
+    flag("mq_diverged", status.divergence().isPresent());
+    gauge("mq_messages", status.messages());
     memory("log", new Resources.Memory(status.logBytes(), status.maxLogBytes()));
     if (leads) {
       addFollowers(status);
@@ -82,22 +69,14 @@ final class Samples {
 
   private void addFollowers(ReplicaStatus leader) {
     Redundancy redundancy = new Redundancy(leader);
-    gauge(
-        "mq_spare_voters",
-        "Healthy voters that may fail before the quorum is lost.",
-        redundancy.spareVoters());
+    gauge("mq_spare_voters", redundancy.spareVoters());
     for (FollowerStatus follower : leader.raft().followers()) {
       Labels labels = Labels.of("follower", follower.node().toString());
       gauge(
           "mq_follower_lag_entries",
-          "Committed entries that a follower has not acknowledged.",
           labels,
           lag(follower.matchIndex(), leader.raft().commitIndex()));
-      gauge(
-          "mq_follower_healthy",
-          "1 if a follower is connected, caught up and not under repair.",
-          labels,
-          redundancy.isHealthy(follower.node()) ? 1 : 0);
+      gauge("mq_follower_healthy", labels, redundancy.isHealthy(follower.node()) ? 1 : 0);
     }
   }
 
@@ -122,70 +101,52 @@ final class Samples {
             .help("The name, cluster and version of this node.")
             .dataPoint(new InfoSnapshot.InfoDataPointSnapshot(names))
             .build());
-    gauge(
-        "mq_start_time_seconds", "When this node started.", identity.startedAt().getEpochSecond());
+    gauge("mq_start_time_seconds", identity.startedAt().getEpochSecond());
     memory("heap", resources.heap());
     memory("queues", new Resources.Memory(queueBytes, resources.queueLimitBytes()));
     memory("transfers", resources.transfers());
-    gauge("mq_connections", "Open connections of clients.", resources.connections().open());
-    gauge(
-        "mq_connections_limit",
-        "Connections of clients that may stay open.",
-        resources.connections().limit());
-    counter(
-        "mq_log_lines_dropped_total",
-        "Lines that were dropped because standard error was not read.",
-        Labels.EMPTY,
-        resources.droppedLogLines());
+    gauge("mq_connections", resources.connections().open());
+    gauge("mq_connections_limit", resources.connections().limit());
+    counter("mq_log_lines_dropped_total", Labels.EMPTY, resources.droppedLogLines());
     Resources.Disk disk = resources.disk();
-    gauge("mq_disk_used_bytes", "Size of the files in the data directory.", disk.usedBytes());
-    gauge("mq_disk_free_bytes", "Space on the disk that this node can use.", disk.freeBytes());
-    gauge("mq_disk_min_free_bytes", "Free space that new messages need.", disk.minFreeBytes());
-    gauge("mq_disk_size_bytes", "Size of the file system.", disk.sizeBytes());
-    counter(
-        "mq_scrubbed_bytes_total", "Bytes checked for damage.", Labels.EMPTY, disk.scrubbedBytes());
-    counter(
-        "mq_scrub_passes_total", "Complete checks of all files.", Labels.EMPTY, disk.scrubPasses());
+    gauge("mq_disk_used_bytes", disk.usedBytes());
+    gauge("mq_disk_free_bytes", disk.freeBytes());
+    gauge("mq_disk_min_free_bytes", disk.minFreeBytes());
+    gauge("mq_disk_size_bytes", disk.sizeBytes());
+    counter("mq_scrubbed_bytes_total", Labels.EMPTY, disk.scrubbedBytes());
+    counter("mq_scrub_passes_total", Labels.EMPTY, disk.scrubPasses());
     resources
         .certificates()
         .forEach(
             (kind, expiry) ->
                 gauge(
                     "mq_certificate_expiry_timestamp_seconds",
-                    "When a certificate in use expires.",
                     Labels.of("certificate", kind),
                     expiry.getEpochSecond()));
   }
 
   private void memory(String part, Resources.Memory memory) {
     Labels labels = Labels.of("part", part);
-    gauge("mq_memory_used_bytes", "Memory in use.", labels, memory.usedBytes());
-    gauge("mq_memory_limit_bytes", "Limit of the memory in use.", labels, memory.limitBytes());
+    gauge("mq_memory_used_bytes", labels, memory.usedBytes());
+    gauge("mq_memory_limit_bytes", labels, memory.limitBytes());
   }
 
   /** Adds the series of each topic in the sample. */
   void addTopics(TopicSample sample) {
-    gauge("mq_topics", "Number of topics.", sample.total());
-    gauge(
-        "mq_topics_omitted",
-        "Topics without series of their own.",
-        sample.total() - sample.topics().size());
+    gauge("mq_topics", sample.total());
+    gauge("mq_topics_omitted", sample.total() - sample.topics().size());
     for (TopicSample.Topic topic : sample.topics()) {
       TopicInfo info = topic.depth().info();
       Labels labels = Labels.of("topic", info.topic());
-      gauge("mq_topic_messages", "Messages: ready, leased or delayed.", labels, info.messages());
-      gauge("mq_topic_leased_messages", "Messages on lease.", labels, info.leased());
-      gauge("mq_topic_delayed_messages", "Messages that are delayed.", labels, info.delayed());
-      gauge("mq_topic_bytes", "Size of the messages.", labels, info.bytes());
-      counter("mq_topic_puts_total", "Messages that were added.", labels, topic.depth().puts());
+      gauge("mq_topic_messages", labels, info.messages());
+      gauge("mq_topic_leased_messages", labels, info.leased());
+      gauge("mq_topic_delayed_messages", labels, info.delayed());
+      gauge("mq_topic_bytes", labels, info.bytes());
+      counter("mq_topic_puts_total", labels, topic.depth().puts());
       if (info.messages() == 0 || topic.oldestPutMillis().isPresent()) {
         long ageMillis =
             topic.oldestPutMillis().map(put -> sample.logTimeMillis() - put).orElse(0L);
-        gauge(
-            "mq_topic_oldest_message_age_seconds",
-            "Time since the first message was put; 0 in an empty topic.",
-            labels,
-            ageMillis / MILLIS_PER_SECOND);
+        gauge("mq_topic_oldest_message_age_seconds", labels, ageMillis / MILLIS_PER_SECOND);
       }
     }
   }
@@ -197,24 +158,24 @@ final class Samples {
     return new MetricSnapshots(all);
   }
 
-  private void flag(String name, String help, boolean isSet) {
-    gauge(name, help, isSet ? 1 : 0);
+  private void flag(String name, boolean isSet) {
+    gauge(name, isSet ? 1 : 0);
   }
 
-  private void gauge(String name, String help, Number value) {
-    gauge(name, help, Labels.EMPTY, value);
+  private void gauge(String name, Number value) {
+    gauge(name, Labels.EMPTY, value);
   }
 
-  private void gauge(String name, String help, Labels labels, Number value) {
+  private void gauge(String name, Labels labels, Number value) {
     gauges
-        .computeIfAbsent(name, _ -> GaugeSnapshot.builder().name(name).help(help))
+        .computeIfAbsent(name, _ -> GaugeSnapshot.builder().name(name).help(HELP.getString(name)))
         .dataPoint(
             GaugeDataPointSnapshot.builder().labels(labels).value(value.doubleValue()).build());
   }
 
-  private void counter(String name, String help, Labels labels, Number value) {
+  private void counter(String name, Labels labels, Number value) {
     counters
-        .computeIfAbsent(name, _ -> CounterSnapshot.builder().name(name).help(help))
+        .computeIfAbsent(name, _ -> CounterSnapshot.builder().name(name).help(HELP.getString(name)))
         .dataPoint(
             CounterDataPointSnapshot.builder().labels(labels).value(value.doubleValue()).build());
   }

@@ -9,7 +9,6 @@ import io.mq.node.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,12 +35,9 @@ public final class SnapshotFormat {
   private SnapshotFormat() {}
 
   static ByteBuffer encodeHeader(Identity identity, SnapshotPoint point, List<KeptFile> kept) {
-    byte[] cluster = identity.clusterId().getBytes(StandardCharsets.UTF_8);
     ByteBuffer mark = point.encode();
-    int size = 8 + 4 + 8 + 4 + 2 + cluster.length + mark.remaining();
-    ByteBuffer frame = Frame.allocate(HEADER, size + KeptFile.encodedBytes(kept));
-    RecordCodec.putOwner(frame, 0, identity, cluster);
-    frame.put(mark);
+    int restBytes = mark.remaining() + KeptFile.encodedBytes(kept);
+    ByteBuffer frame = RecordCodec.beginOwned(HEADER, 0, identity, restBytes).put(mark);
     KeptFile.put(frame, kept);
     return Frame.seal(frame);
   }

@@ -100,7 +100,7 @@ final class FaultyDiskTest {
 
   @Test
   void files_on_a_full_disk_cannot_grow() throws Exception {
-    add(new FullDisk());
+    add(new FullDisk(0));
 
     assertEquals(0, disk.usableBytes());
     IOException e = assertThrows(IOException.class, () -> file.resize(11));
@@ -133,7 +133,7 @@ final class FaultyDiskTest {
 
   @Test
   void torn_tail_writes_a_prefix_and_cuts_the_power() throws Exception {
-    table.add(List.of(spec(new TornTail(), 2)));
+    table.add(List.of(spec(new TornTail(0), 2)));
 
     assertThrows(Halted.class, () -> write(4, "abcdef"));
 

@@ -117,7 +117,7 @@ class BothDisksIT {
       faults.add(
           List.of(
               new FaultSpec(
-                  new Effect.FullDisk(),
+                  new Effect.FullDisk(0),
                   Direction.BOTH,
                   new TreeSet<>(),
                   new TreeSet<>(),
