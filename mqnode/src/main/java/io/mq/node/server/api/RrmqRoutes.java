@@ -64,6 +64,9 @@ final class RrmqRoutes implements Route.Api {
   }
 
   @Override
+  public void authenticate(HttpRequest request) {}
+
+  @Override
   public HttpResponse error(HttpRequest request, ApiException error) {
     // The header Mq-Error cannot say which credentials, right or setting would help.
     int status = error.code().httpStatus();

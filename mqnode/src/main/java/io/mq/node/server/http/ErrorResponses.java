@@ -19,7 +19,16 @@ import org.eclipse.jetty.util.Callback;
 public final class ErrorResponses {
 
   /** An API without credentials of its own, and whose errors are {@linkplain #problem problems}. */
-  public static final Route.Api OPEN_API = ErrorResponses::problem;
+  public static final Route.Api OPEN_API =
+      new Route.Api() {
+        @Override
+        public void authenticate(HttpRequest request) {}
+
+        @Override
+        public HttpResponse error(HttpRequest request, ApiException error) {
+          return problem(request, error);
+        }
+      };
 
   private static final String PROBLEM_JSON = "application/problem+json";
   private static final String RETRY_AFTER_SECONDS = "1";

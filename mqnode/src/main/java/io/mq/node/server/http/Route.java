@@ -72,7 +72,7 @@ public record Route(
      *
      * @throws ApiException if the caller may not use this API
      */
-    default void authenticate(HttpRequest request) throws ApiException {}
+    void authenticate(HttpRequest request) throws ApiException;
 
     /** Returns true if the API has credentials of its own, without which it does nothing. */
     default boolean needsCredentials() {

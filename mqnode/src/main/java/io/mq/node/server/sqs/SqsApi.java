@@ -69,6 +69,10 @@ public final class SqsApi implements Route.Api, AutoCloseable {
     return new Route(method, path, this, maxBodyBytes, EXEMPT, HOT, handler, Access.ANY_USER);
   }
 
+  /** The port's users are all that SQS asks for. */
+  @Override
+  public void authenticate(HttpRequest http) {}
+
   private CompletableFuture<HttpResponse> handle(
       HttpRequest http, Operations operations, InFlightLimit inFlight) throws IOException {
     Protocol protocol = Protocol.of(http);
