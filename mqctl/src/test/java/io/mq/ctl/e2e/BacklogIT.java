@@ -30,7 +30,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Measures the backlogs of {@code docs/operating/performance.md}. Needs 35 GB of disk space. */
+/** Fills queues with backlogs far larger than the heap. Needs 35 GB of disk space. */
 @Tag("soak")
 @Tag("idle")
 @Tag("large-disk")

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Measures the waiting consumers of {@code docs/operating/performance.md}. */
+/** Measures the latency, memory and CPU of many waiting consumers. */
 @Tag("soak")
 @Tag("idle")
 @Isolated
