@@ -181,7 +181,11 @@ final class Keys {
 
   private void network(ConfigValue service) throws ConfigException {
     // A node's address is that of the sandbox, so a fixed one cannot be honoured.
-    allowInEach(service, "networks", "aliases gw_priority priority");
+    for (ConfigValue network : Values.object(service, "networks").fields().values()) {
+      if (network.value() != null) {
+        allow(network, "aliases gw_priority priority");
+      }
+    }
     for (ConfigValue port : Values.list(service, "ports")) {
       String protocol = Values.text(port, "protocol", "tcp");
       if (!protocol.equals("tcp")) {
@@ -245,14 +249,6 @@ final class Keys {
     for (String value : Values.texts(service, key)) {
       if (!isSafe.test(value)) {
         escaping.add("%s.%s (%s)".formatted(service.path(), key, value));
-      }
-    }
-  }
-
-  private void allowInEach(ConfigValue parent, String name, String allowed) throws ConfigException {
-    for (ConfigValue each : Values.object(parent, name).fields().values()) {
-      if (each.value() != null) {
-        allow(each, allowed);
       }
     }
   }

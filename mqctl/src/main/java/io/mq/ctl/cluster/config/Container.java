@@ -5,7 +5,6 @@ import io.mq.shared.config.ConfigValue;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,7 +35,8 @@ public record Container(
 
   /** The field {@code containers}, which only mqctl writes. */
   static final Field.Syntax<List<Container>> SYNTAX =
-      Syntaxes.written(Container::read, all -> all.stream().map(Json::fields).toList());
+      Syntaxes.written(
+          Syntaxes.listOf(Container::read), all -> all.stream().map(Json::fields).toList());
 
   /** What a service is there for. Nodes are numbered in this order. */
   public enum Role {
@@ -192,15 +192,11 @@ public record Container(
     };
   }
 
-  private static List<Container> read(ConfigValue value) throws ConfigException {
-    List<Container> containers = new ArrayList<>();
-    for (ConfigValue each : value.elements()) {
-      try {
-        containers.add(new JsonObject(each.plainFields()).as(Container.class));
-      } catch (JsonException e) {
-        throw new ConfigException(each.place() + e.getMessage());
-      }
+  private static Container read(ConfigValue value) throws ConfigException {
+    try {
+      return new JsonObject(value.plainFields()).as(Container.class);
+    } catch (JsonException e) {
+      throw new ConfigException(value.place() + e.getMessage());
     }
-    return List.copyOf(containers);
   }
 }

@@ -46,7 +46,8 @@ final class Syntaxes {
       matching(
           "(?!/(proc|sys|dev)(/|$))(?!.*/\\.\\.?(/|$))(/[^/\\x00]{1,255}){1,32}/?",
           "expected an absolute path outside /proc, /sys and /dev, such as /var/lib/redis");
-  static final Syntax<List<String>> JVM_FLAGS = listOf(Syntaxes::jvmFlag);
+  static final Syntax<List<String>> JVM_FLAGS =
+      listOf(matching("\\S+", "expected one JVM flag without spaces"));
   static final Syntax<List<String>> HOST_NAMES =
       listOf(matching("[A-Za-z0-9_.-]{1,253}", "expected a host name without scheme and port"));
 
@@ -150,13 +151,6 @@ final class Syntaxes {
     return value.scalar();
   }
 
-  private static String jvmFlag(ConfigValue value) throws ConfigException {
-    if (value.text().isEmpty() || value.text().matches(".*\\s.*")) {
-      throw value.wrong("expected one JVM flag without spaces");
-    }
-    return value.text();
-  }
-
   private static String dataFolder(ConfigValue value) throws ConfigException {
     if (value.scalar().isBlank() || value.scalar().contains("\0")) {
       throw value.wrong("expected a folder");
@@ -255,14 +249,11 @@ final class Syntaxes {
     if (command.value() instanceof String text && !text.isBlank()) {
       return List.of(text.strip().split("\\s+"));
     }
-    List<String> words = new ArrayList<>();
-    for (ConfigValue word : command.elements()) {
-      words.add(word.scalar());
-    }
+    List<String> words = listOf(ConfigValue::scalar).read(command);
     if (words.isEmpty() || words.getFirst().isBlank()) {
       throw command.wrong("expected a program and its arguments");
     }
-    return List.copyOf(words);
+    return words;
   }
 
   private static List<String> probe(ConfigValue value) throws ConfigException {

@@ -2,30 +2,17 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.state.AddressMapping;
-import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.Attachment;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Nodes that mqctl does not run. mqctl knows their HTTP endpoints and nothing else. */
-final class AttachedHost implements Host {
-
-  private final String cluster;
-  private final List<AddressMapping> mappings;
-  private final boolean isForTesting;
-
-  /** Returns the host of a cluster that has an attachment. */
-  AttachedHost(ClusterState state) {
-    this.cluster = state.name();
-    this.mappings = state.attachment().orElseThrow().mappings();
-    this.isForTesting = state.attachment().orElseThrow().forTesting();
-  }
+record AttachedHost(String cluster, Attachment attachment) implements Host {
 
   @Override
   public String name() {
@@ -47,12 +34,12 @@ final class AttachedHost implements Host {
 
   @Override
   public boolean mayBeInProduction() {
-    return !isForTesting;
+    return !attachment.forTesting();
   }
 
   @Override
   public Route route() {
-    return Route.remote(mappings);
+    return Route.remote(attachment.mappings());
   }
 
   @Override

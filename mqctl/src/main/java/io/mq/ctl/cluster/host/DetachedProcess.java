@@ -16,28 +16,32 @@ import java.util.List;
 import java.util.Map;
 
 /** Starts processes that outlive mqctl and do not receive the Ctrl-C of its terminal. */
-final class DetachedProcess {
+enum DetachedProcess {
 
   /**
    * Starts the program as a grandchild: a JVM that exits waits 300 ms for its children. The shell
    * writes the pid file, so that the program is found even if mqctl is killed now. All files that
    * the program creates are private.
    */
-  private static final String SCRIPT = "umask 077; \"$0\" \"$@\" >&2 & echo $! > pid; echo $!";
+  PLAIN("umask 077; \"$0\" \"$@\" >&2 & echo $! > pid; echo $!"),
 
   /**
    * Does the same, but leaves a shell as the parent, which writes the exit code to the {@link
    * ExitFile}. That shell keeps none of mqctl's pipes open, and is silent about signals.
    */
-  private static final String WATCHED_SCRIPT =
+  WATCHED(
       """
       umask 077
       echo $( ("$0" "$@" >&2 & echo $! > pid; exec 3>> %s; echo $!
         trap '' HUP; cd /; exec >&3 2>/dev/null; wait $!; echo $?) &)
       """
-          .formatted(NodeStart.EXIT_FILE);
+          .formatted(NodeStart.EXIT_FILE));
 
-  private DetachedProcess() {}
+  private final String script;
+
+  DetachedProcess(String script) {
+    this.script = script;
+  }
 
   /**
    * Starts a program, and writes its pid to the file {@code pid} in its working directory.
@@ -46,24 +50,8 @@ final class DetachedProcess {
    * @param environment added to the environment of mqctl
    * @param log file to which the output is appended
    */
-  static LocalProcess start(
+  LocalProcess start(
       String name, List<String> command, Map<String, String> environment, Path folder, Path log) {
-    return start(SCRIPT, name, command, environment, folder, log);
-  }
-
-  /** Starts a program whose exit code is written to the {@link ExitFile} in its folder. */
-  static LocalProcess startWatched(
-      String name, List<String> command, Map<String, String> environment, Path folder, Path log) {
-    return start(WATCHED_SCRIPT, name, command, environment, folder, log);
-  }
-
-  private static LocalProcess start(
-      String script,
-      String name,
-      List<String> command,
-      Map<String, String> environment,
-      Path folder,
-      Path log) {
     List<String> shell = new ArrayList<>(List.of("/bin/sh", "-c", script));
     shell.addAll(ChildProcess.inNewSession(command));
     ProcessBuilder builder = new ProcessBuilder(shell);

@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.os.linux.Linux;
-import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -9,7 +8,7 @@ import java.util.Optional;
  * A read lease of Linux on a file. A process that opens the file for writing waits until the lease
  * is closed, and for at most 45 seconds.
  */
-public final class FileLease implements AutoCloseable {
+public record FileLease(int descriptor) implements AutoCloseable {
 
   private static final int F_SETSIG = 10;
   private static final int F_SETLEASE = 1024;
@@ -20,30 +19,21 @@ public final class FileLease implements AutoCloseable {
   /** Is ignored, unlike SIGIO, with which Linux would announce a writer. */
   private static final int SIGURG = 23;
 
-  private final int descriptor;
-
-  private FileLease(int descriptor) {
-    this.descriptor = descriptor;
-  }
-
   /** Returns a lease; empty if the file is open for writing, or if leases do not work here. */
   public static Optional<FileLease> take(Path file) {
     if (!System.getProperty("os.name").equals("Linux")) {
       return Optional.empty();
     }
-    try (Arena arena = Arena.ofConfined()) {
-      long name = arena.allocateFrom(file.toString()).address();
-      int descriptor = Linux.call("open", name, Linux.O_CLOEXEC | Linux.O_NONBLOCK);
-      if (descriptor < 0) {
-        return Optional.empty();
-      }
-      if (Linux.call("fcntl", descriptor, F_SETSIG, SIGURG) < 0
-          || Linux.call("fcntl", descriptor, F_SETLEASE, F_RDLCK) < 0) {
-        Linux.call("close", descriptor);
-        return Optional.empty();
-      }
-      return Optional.of(new FileLease(descriptor));
+    int descriptor = Linux.open(file, Linux.O_NONBLOCK);
+    if (descriptor < 0) {
+      return Optional.empty();
     }
+    if (Linux.call("fcntl", descriptor, F_SETSIG, SIGURG) < 0
+        || Linux.call("fcntl", descriptor, F_SETLEASE, F_RDLCK) < 0) {
+      Linux.call("close", descriptor);
+      return Optional.empty();
+    }
+    return Optional.of(new FileLease(descriptor));
   }
 
   /** Returns true if a writer has come. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.kube.Pods;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
@@ -61,8 +62,10 @@ public interface Host {
     if (ThisMachine.runs(cluster)) {
       return cluster.isSandboxed() ? new SandboxHost(cluster) : LocalHost.INSTANCE;
     }
-    Optional<HelmRelease> release = cluster.attachment().get().release();
-    return release.isPresent() ? new PodHost(cluster, release.get()) : new AttachedHost(cluster);
+    Optional<HelmRelease> release = cluster.release();
+    return release.isPresent()
+        ? new PodHost(cluster, release.get(), Pods.of(release.get()))
+        : new AttachedHost(cluster.name(), cluster.attachment().orElseThrow());
   }
 
   /**

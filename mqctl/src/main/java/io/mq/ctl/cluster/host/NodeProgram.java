@@ -79,12 +79,9 @@ public interface NodeProgram {
         || state.isSandboxed()) {
       return SupervisorClient.start(folder, state, node, command, variables);
     }
-    String name = node.id().toString();
+    DetachedProcess way = node.servesAdminApi() ? DetachedProcess.PLAIN : DetachedProcess.WATCHED;
     Path home = folder.nodeFolder(node.id());
-    Path log = folder.logFile(node.id());
-    return (node.servesAdminApi()
-            ? DetachedProcess.start(name, command, variables, home, log)
-            : DetachedProcess.startWatched(name, command, variables, home, log))
+    return way.start(node.id().toString(), command, variables, home, folder.logFile(node.id()))
         .identity();
   }
 

@@ -25,22 +25,12 @@ import java.util.stream.Collectors;
  * Nodes as pods of the Helm chart. A signal goes to the node's process in its pod, and a node that
  * was stopped or killed stays down until it is started, as on this machine.
  */
-final class PodHost implements Host, NodeRunner {
+record PodHost(ClusterState cluster, HelmRelease release, Pods pods) implements Host, NodeRunner {
 
   private static final long POLL_MILLIS = 100;
 
   /** A request passes kubectl, the API server and a kubelet, and may have to start the first. */
   private static final int TUNNEL_MILLIS = 2_000;
-
-  private final ClusterState cluster;
-  private final HelmRelease release;
-  private final Pods pods;
-
-  PodHost(ClusterState cluster, HelmRelease release) {
-    this.cluster = cluster;
-    this.release = release;
-    this.pods = Pods.of(release);
-  }
 
   @Override
   public String name() {

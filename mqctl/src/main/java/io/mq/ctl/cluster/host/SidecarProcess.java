@@ -85,7 +85,7 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
       variables.putAll(FolderProcesses.mark(folder.path()));
       List<String> command = command(folder.sidecarConfigFile().toString());
       LocalProcess process =
-          DetachedProcess.start(
+          DetachedProcess.PLAIN.start(
               "the sidecar", command, variables, folder.path(), folder.sidecarLogFile());
       folder.save(state.withSidecar(Optional.of(process.identity())));
       progress.note("Starting the sidecar, pid " + process.pid() + ".");

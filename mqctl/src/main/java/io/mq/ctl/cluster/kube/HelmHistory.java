@@ -22,8 +22,11 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** The revisions that Helm has stored of a release. Methods throw a {@link ClusterException}. */
-public final class HelmHistory {
+/**
+ * The revisions that Helm has stored of a release, which need not exist. Methods throw a {@link
+ * ClusterException}.
+ */
+public record HelmHistory(HelmRelease release) {
 
   private static final int MAX_REVISION_BYTES = 64 << 20;
 
@@ -42,15 +45,6 @@ public final class HelmHistory {
     }
   }
 
-  private final HelmRelease release;
-  private final Kubectl kubectl;
-
-  /** Creates the history of a release, which need not exist. */
-  public HelmHistory(HelmRelease release) {
-    this.release = release;
-    this.kubectl = new Kubectl(release);
-  }
-
   /** Returns the latest revision, if this mqctl has installed the release. */
   public Optional<Revision> ownRevision() {
     if (release.installId().isEmpty()) {
@@ -58,7 +52,7 @@ public final class HelmHistory {
     }
     try {
       JsonObject latest =
-          Json.parse(kubectl.helm(List.of("status", release.name(), "--output=json")));
+          Json.parse(new Kubectl(release).helm(List.of("status", release.name(), "--output=json")));
       return latest.has("config") && release.owns(latest.object("config").text("installId", ""))
           ? Optional.of(
               new Revision(latest.number("version"), latest.object("info").text("status")))
@@ -82,6 +76,7 @@ public final class HelmHistory {
    * cannot leave the number out either, because the StatefulSet would then start with one pod.
    */
   void align(int size) {
+    Kubectl kubectl = new Kubectl(release);
     try {
       // The chart may be part of a release with another name.
       JsonObject metadata = kubectl.get("configmap", release.objectName()).object("metadata");

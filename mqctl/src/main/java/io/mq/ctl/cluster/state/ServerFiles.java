@@ -406,10 +406,6 @@ public final class ServerFiles {
   }
 
   private static void copy(Path from, Path to) {
-    try {
-      ClusterFolder.writePrivately(to, Files.readString(from));
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot read " + from + ".");
-    }
+    ClusterFolder.writePrivately(to, TlsFolder.read(from));
   }
 }

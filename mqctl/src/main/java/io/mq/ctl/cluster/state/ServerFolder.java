@@ -16,23 +16,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A folder that {@link ServerFiles} has written, as the way to its nodes. */
-public final class ServerFolder {
+public record ServerFolder(Path path, List<String> firstNodes, ClusterState cluster) {
 
   /**
    * Exists once the cluster has had a leader, or may have had one. It has the time at which that
    * was seen, and the id of the founding if the nodes knew it.
    */
   static final String FOUNDED = "founded";
-
-  private final Path path;
-  private final List<String> firstNodes;
-  private final ClusterState cluster;
-
-  private ServerFolder(Path path, List<String> firstNodes, ClusterState cluster) {
-    this.path = path;
-    this.firstNodes = firstNodes;
-    this.cluster = cluster;
-  }
 
   /**
    * Reads a folder.
@@ -79,10 +69,6 @@ public final class ServerFolder {
           "cannot read the files in %s: %s; run mqctl cluster configure again."
               .formatted(any, e.getMessage()));
     }
-  }
-
-  public ClusterState cluster() {
-    return cluster;
   }
 
   /** Returns true if a node founds the cluster, and false if it joins later. */

@@ -174,7 +174,7 @@ public record TlsFolder(Path path) {
     return options;
   }
 
-  private static String read(Path file) {
+  static String read(Path file) {
     try {
       return Files.readString(file);
     } catch (IOException e) {

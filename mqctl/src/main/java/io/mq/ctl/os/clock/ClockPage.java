@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.mq.ctl.os.linux.Descriptor;
 import io.mq.ctl.os.linux.Linux;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.clock;
 
+import io.mq.ctl.os.linux.Descriptor;
 import io.mq.ctl.os.linux.Linux;
 import io.mq.shared.fault.Effect.ClockEffect;
 import io.mq.shared.fault.FaultTable;

@@ -1,6 +1,7 @@
 package io.mq.ctl.os.clock;
 
 import io.mq.ctl.os.clock.ClockRecord.Move;
+import io.mq.ctl.os.linux.Descriptor;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Effect.ClockDrift;
 import io.mq.shared.fault.Effect.ClockEffect;

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.clock;
 
+import io.mq.ctl.os.linux.Descriptor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -2,6 +2,7 @@ package io.mq.ctl.os.clock;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.mq.ctl.os.linux.Descriptor;
 import io.mq.ctl.os.linux.Linux;
 import java.io.IOException;
 import java.lang.foreign.Arena;

@@ -156,19 +156,16 @@ public final class CallDecoder {
       case CREAT -> open(AT_FDCWD, arg(0), Linux.O_CREAT | Linux.O_TRUNC);
       case OPENAT -> open(arg(0), arg(1), arg(2));
       case OPENAT2 -> open(arg(0), arg(1), caller.read(arg(2), Long.BYTES).getLong());
-      case MKDIR, UNLINK -> change(path(0));
-      case MKDIRAT -> change(pathAt(0));
+      case MKDIR, MKDIRAT, UNLINK, SYMLINK, SYMLINKAT, RENAME, RENAMEAT, RENAMEAT2 ->
+          calls.add(new ChangeNames(paths()));
       case RMDIR -> calls.add(new RemoveDirectory(path(0)));
       case UNLINKAT ->
           calls.add(
               (arg(2) & AT_REMOVEDIR) != 0
                   ? new RemoveDirectory(pathAt(0))
                   : new ChangeNames(List.of(pathAt(0))));
-      case LINK, SYMLINK -> change(path(1));
+      case LINK -> change(path(1));
       case LINKAT -> change(pathAt(2));
-      case SYMLINKAT -> change(pathAt(1));
-      case RENAME -> change(path(0), path(1));
-      case RENAMEAT, RENAMEAT2 -> change(pathAt(0), pathAt(2));
       case CHMOD, FCHMOD, FCHMODAT, FCHMODAT2, SETXATTR, LSETXATTR, FSETXATTR -> {}
     }
   }
@@ -181,8 +178,8 @@ public final class CallDecoder {
     return caller.path(arg(index), arg(index + 1), false);
   }
 
-  private void change(Path... names) {
-    calls.add(new ChangeNames(List.of(names)));
+  private void change(Path name) {
+    calls.add(new ChangeNames(List.of(name)));
   }
 
   private void write(Syscall call, long descriptor) throws IOException {

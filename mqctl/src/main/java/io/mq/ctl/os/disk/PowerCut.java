@@ -21,20 +21,13 @@ final class PowerCut {
 
   private final PageCache cache;
   private final Journal journal;
-  private final boolean isPosix;
   private final List<PowerLoss.File> files = new ArrayList<>();
   private final Set<Loss> kinds = EnumSet.noneOf(Loss.class);
   private List<String> undone = List.of();
 
-  /**
-   * Prepares a power loss.
-   *
-   * @param isPosix true for the losses that only POSIX allows, too
-   */
-  PowerCut(PageCache cache, Journal journal, boolean isPosix) {
+  PowerCut(PageCache cache, Journal journal) {
     this.cache = cache;
     this.journal = journal;
-    this.isPosix = isPosix;
   }
 
   /**
@@ -45,6 +38,7 @@ final class PowerCut {
   void restoreFiles(Optional<RandomGenerator> part, LastWrite lastWrite) throws IOException {
     files.addAll(lastWrite.apply(kinds));
     boolean isAll = journal.cut(part) || part.isEmpty();
+    boolean isPosix = journal.mode() == Journal.Mode.POSIX;
     PageCache.Drop partial =
         isAll
             ? file -> file.dropAll(part.get(), kinds::add)

@@ -534,7 +534,7 @@ public final class Supervisor implements AutoCloseable {
 
   private PowerLoss cut(
       String cause, Optional<RandomGenerator> part, PowerCut.LastWrite lastWrite) {
-    PowerCut cut = new PowerCut(cache, journal, has(Job.POSIX));
+    PowerCut cut = new PowerCut(cache, journal);
     outside.powerLost(processes());
     try {
       for (Tracer launch : launches) {

@@ -1,6 +1,5 @@
 package io.mq.ctl.os.linux;
 
-import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -94,14 +93,18 @@ public final class Linux {
     }
   }
 
+  /** Opens a file that no child inherits. Returns its descriptor, or minus {@code errno}. */
+  public static int open(Path file, int flags) {
+    try (Arena arena = Arena.ofConfined()) {
+      return call("open", MountCalls.name(arena, file), flags | O_CLOEXEC);
+    }
+  }
+
   /** Returns the magic number of the file system that holds a file. */
   public static long fileSystemType(Path file) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment statfs = arena.allocate(STATFS_BYTES, Long.BYTES);
-      require(
-          "statfs",
-          arena.allocateFrom(JAVA_BYTE, RawPaths.bytes(file)).address(),
-          statfs.address());
+      require("statfs", MountCalls.name(arena, file), statfs.address());
       return statfs.get(JAVA_LONG, 0);
     }
   }

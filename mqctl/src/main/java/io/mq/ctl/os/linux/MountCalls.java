@@ -47,19 +47,15 @@ public final class MountCalls {
   /** Names the folders by descriptors, because commas and colons have a meaning in the options. */
   public static int overlay(
       Path target, Path lower, Path upper, Path work, long flags, String options) {
-    try (Arena arena = Arena.ofConfined()) {
-      List<Integer> folders =
-          Stream.of(lower, upper, work)
-              .map(each -> Linux.call("open", name(arena, each), Linux.O_PATH | Linux.O_CLOEXEC))
-              .toList();
-      // Without volatile, a killed process would live on until Linux has synced the whole disk.
-      String layers =
-          "lowerdir=/proc/self/fd/%d,upperdir=/proc/self/fd/%d,workdir=/proc/self/fd/%d,volatile,"
-              .formatted(folders.get(0), folders.get(1), folders.get(2));
-      int result = mount("overlay", target, flags, layers + options);
-      folders.stream().filter(folder -> folder >= 0).forEach(folder -> Linux.call("close", folder));
-      return result;
-    }
+    List<Integer> folders =
+        Stream.of(lower, upper, work).map(each -> Linux.open(each, Linux.O_PATH)).toList();
+    // Without volatile, a killed process would live on until Linux has synced the whole disk.
+    String layers =
+        "lowerdir=/proc/self/fd/%d,upperdir=/proc/self/fd/%d,workdir=/proc/self/fd/%d,volatile,"
+            .formatted(folders.get(0), folders.get(1), folders.get(2));
+    int result = mount("overlay", target, flags, layers + options);
+    folders.stream().filter(folder -> folder >= 0).forEach(folder -> Linux.call("close", folder));
+    return result;
   }
 
   /** Makes a mount read-only, and all below it. */

@@ -1,7 +1,6 @@
 package io.mq.ctl.os.linux;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,10 +64,7 @@ public record MountTable(List<Mount> visible, List<Path> points) {
 
   /** Returns the id of the mount to which a path leads; empty if it leads nowhere. */
   public static Optional<String> idOfMountAt(Path path) throws IOException {
-    int file;
-    try (Arena arena = Arena.ofConfined()) {
-      file = Linux.call("open", MountCalls.name(arena, path), Linux.O_PATH | Linux.O_CLOEXEC);
-    }
+    int file = Linux.open(path, Linux.O_PATH);
     if (file < 0) {
       return Optional.empty();
     }

@@ -1,8 +1,6 @@
 package io.mq.ctl.os.process;
 
 import io.mq.ctl.support.ExternalCommand;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,21 +85,14 @@ public final class ChildProcess {
       List<ProcessHandle> left =
           LocalProcess.where(
                   Newcomers.since(process.pid(), forksBefore),
-                  other -> has(other, variable) || isOwn.test(other))
+                  other ->
+                      FolderProcesses.read(other, "environ").contains(variable + "\0")
+                          || isOwn.test(other))
               .toList();
       if (left.isEmpty()) {
         return;
       }
       left.forEach(ProcessHandle::destroyForcibly);
-    }
-  }
-
-  private static boolean has(Path process, String variable) {
-    Path file = process.resolve("environ");
-    try {
-      return Files.readString(file, StandardCharsets.ISO_8859_1).contains(variable + "\0");
-    } catch (IOException e) {
-      return false; // It has ended or belongs to another user, or this is not Linux.
     }
   }
 

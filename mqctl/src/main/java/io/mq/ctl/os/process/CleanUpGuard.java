@@ -14,7 +14,7 @@ import java.util.Map;
  * A shell that runs {@code mqctl clean-up} for a folder if this process ends without closing it.
  * The kernel tells it by closing a pipe, so it costs nothing until then.
  */
-final class CleanUpGuard implements Closeable {
+record CleanUpGuard(OutputStream pipe) implements Closeable {
 
   /**
    * The guard must survive whatever kills mqctl. So it has its own session, it is no descendant,
@@ -29,12 +29,6 @@ final class CleanUpGuard implements Closeable {
         read -r _ <&3 || [ ! -e "$FOLDER" ] || exec "$PROGRAM" clean-up "$FOLDER" >/dev/null
       } &) | cat
       """;
-
-  private final OutputStream pipe;
-
-  private CleanUpGuard(OutputStream pipe) {
-    this.pipe = pipe;
-  }
 
   /** Returns when the guard is in place. There is none if mqctl runs without its launcher. */
   static CleanUpGuard start(Path folder) {

@@ -92,7 +92,8 @@ public final class FolderProcesses {
     return read(Path.of("/proc", Long.toString(process.pid())), name);
   }
 
-  private static String read(Path process, String name) {
+  /** Returns a file of a process's folder in {@code /proc}. */
+  static String read(Path process, String name) {
     try {
       return new String(Files.readAllBytes(process.resolve(name)), StandardCharsets.UTF_8);
     } catch (IOException e) {

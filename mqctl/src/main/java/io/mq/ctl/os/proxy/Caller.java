@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutionException;
  * Who has opened a connection. Finding that out can take seconds on a busy machine, so traffic
  * waits for the answer only while a fault is active. Thread-safe.
  */
-final class Caller {
+record Caller(CompletableFuture<Caller.Identity> identity, NodeId target, LinkFaults faults) {
 
   /** What a lookup has found. */
   sealed interface Identity {
@@ -20,21 +20,6 @@ final class Caller {
     record HungUp() implements Identity {}
 
     record Unknown(int port) implements Identity {}
-  }
-
-  private final CompletableFuture<Identity> identity;
-  private final NodeId target;
-  private final LinkFaults faults;
-
-  Caller(CompletableFuture<Identity> identity, NodeId target, LinkFaults faults) {
-    this.identity = identity;
-    this.target = target;
-    this.faults = faults;
-  }
-
-  /** Returns a caller that needs no lookup. */
-  static Caller known(NodeId node, NodeId target, LinkFaults faults) {
-    return new Caller(CompletableFuture.completedFuture(new Identity.Node(node)), target, faults);
   }
 
   /**

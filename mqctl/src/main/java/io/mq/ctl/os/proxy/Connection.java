@@ -1,7 +1,6 @@
 package io.mq.ctl.os.proxy;
 
 import io.mq.shared.fault.FaultEvidence;
-import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -24,28 +23,18 @@ final class Connection {
   private final Relay forward;
   private final Relay backward;
   private final Caller caller;
-  private final NodeId to;
-  private final LinkFaults faults;
   private final Consumer<Connection> onEnd;
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger directionsLeft = new AtomicInteger(2);
   private boolean ended;
 
-  Connection(
-      Socket source,
-      Caller caller,
-      NodeId to,
-      InetSocketAddress address,
-      LinkFaults faults,
-      Consumer<Connection> onEnd) {
+  Connection(Socket source, Caller caller, InetSocketAddress address, Consumer<Connection> onEnd) {
     this.source = source;
     this.address = address;
     this.caller = caller;
-    this.to = to;
-    this.faults = faults;
     this.onEnd = onEnd;
-    forward = new Relay(caller::node, () -> to, faults);
-    backward = new Relay(() -> to, caller::node, faults);
+    forward = new Relay(caller::node, caller::target, caller.faults());
+    backward = new Relay(caller::target, caller::node, caller.faults());
   }
 
   private interface Task {
@@ -72,7 +61,7 @@ final class Connection {
   }
 
   private void connect() throws IOException, InterruptedException {
-    faults.awaitUnblocked(caller.node(), to, new FaultEvidence(0, 0, 1, ""));
+    caller.faults().awaitUnblocked(caller.node(), caller.target(), new FaultEvidence(0, 0, 1, ""));
     target.setTcpNoDelay(true);
     target.connect(address, CONNECT_TIMEOUT_MILLIS);
   }
@@ -126,9 +115,7 @@ final class Connection {
 
   private static void close(Socket socket) {
     try {
-      if (!socket.isClosed()) {
-        socket.close();
-      }
+      socket.close();
     } catch (IOException e) {
       // Nothing else can be done.
     }

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -64,13 +65,12 @@ final class LinkProxy implements AutoCloseable {
     }
     source.setTcpNoDelay(true);
     InetSocketAddress target = new InetSocketAddress(link.host(), link.targetPort());
-    Caller caller =
+    CompletableFuture<Caller.Identity> identity =
         link.from().equals(link.to())
-            ? new Caller(
-                callers.identify(source.getPort(), source.getLocalPort()), link.to(), faults)
-            : Caller.known(link.from(), link.to(), faults);
-    Connection connection =
-        new Connection(source, caller, link.to(), target, faults, connections::remove);
+            ? callers.identify(source.getPort(), source.getLocalPort())
+            : CompletableFuture.completedFuture(new Caller.Identity.Node(link.from()));
+    Caller caller = new Caller(identity, link.to(), faults);
+    Connection connection = new Connection(source, caller, target, connections::remove);
     connections.add(connection);
     connection.start();
   }

@@ -11,6 +11,7 @@ import io.mq.ctl.os.sidecar.Network;
 import io.mq.ctl.os.sidecar.SidecarConfig;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -47,12 +48,13 @@ public final class Sandbox implements Hosts {
   private PacketSwitch network;
   private HostsFiles hostsFiles;
   private final Map<NodeId, Machine> machines = new ConcurrentHashMap<>();
-  private final Map<Route, PortForwarder> forwarders = new HashMap<>();
-  private final List<PortForwarder> onClients = new ArrayList<>();
+  private final Map<Route, InetSocketAddress> forwarded = new HashMap<>();
   private final List<Names> containers = new CopyOnWriteArrayList<>();
   private final Map<NodeId, String> newHostNames = new HashMap<>();
   private final Probes probes = new Probes();
-  private final List<NameServer> nameServers = new ArrayList<>();
+
+  /** The port forwarders and the name servers. */
+  private final List<Closeable> servers = new ArrayList<>();
 
   /** Creates the sandbox of the cluster in a folder. {@link #open} starts it. */
   public Sandbox(Path folder) {
@@ -96,7 +98,7 @@ public final class Sandbox implements Hosts {
       network.name(each.node(), each.names().getFirst());
       if (each.hasServer()) {
         Zone zone = new Zone(all, wanted -> resolves(each.node(), wanted), network::addressOf);
-        nameServers.add(new NameServer(machines.get(each.node()), zone));
+        servers.add(new NameServer(machines.get(each.node()), zone));
       }
     }
   }
@@ -113,14 +115,15 @@ public final class Sandbox implements Hosts {
   }
 
   private synchronized InetSocketAddress forward(Route route) throws IOException {
-    if (!forwarders.containsKey(route)) {
+    if (!forwarded.containsKey(route)) {
       Port port = route.port();
-      forwarders.put(
-          route,
+      PortForwarder forwarder =
           new PortForwarder(
-              new ServerSocket(), port.outside(), target(port), () -> openSocket(route.mark())));
+              new ServerSocket(), port.outside(), target(port), () -> openSocket(route.mark()));
+      servers.add(forwarder);
+      forwarded.put(route, forwarder.address());
     }
-    return forwarders.get(route).address();
+    return forwarded.get(route);
   }
 
   private synchronized void forwardOnClients(Port port) throws IOException {
@@ -128,7 +131,7 @@ public final class Sandbox implements Hosts {
         machines
             .get(NodeId.CLIENT)
             .inNetwork(() -> ServerSocketChannel.open(StandardProtocolFamily.INET));
-    onClients.add(
+    servers.add(
         new PortForwarder(server.socket(), port.outside(), target(port), this::openClientSocket));
   }
 
@@ -229,13 +232,7 @@ public final class Sandbox implements Hosts {
 
   @Override
   public synchronized void close() throws IOException {
-    for (PortForwarder forwarder : forwarders.values()) {
-      forwarder.close();
-    }
-    for (PortForwarder forwarder : onClients) {
-      forwarder.close();
-    }
-    for (NameServer server : nameServers) {
+    for (Closeable server : servers) {
       server.close();
     }
     for (Machine machine : machines.values()) {

@@ -104,7 +104,6 @@ final class ControlServer implements AutoCloseable {
       throws IOException, InterruptedException, Refusal {
     NodeId node = watched.id();
     switch (action) {
-      case "GET state" -> respond(exchange, 200, Json.fields(sidecar.status(node)));
       case "GET events" -> events(exchange, watched);
       case "GET faults" -> answer(exchange, sidecar.faults(node).list());
       case "PUT faults" ->
@@ -122,27 +121,29 @@ final class ControlServer implements AutoCloseable {
             exchange,
             checked.apply(clearFaults(sidecar.faults(node), exchange.getRequestURI().getQuery())));
       }
-      case "POST start" -> respond(exchange, 200, Map.of("pid", sidecar.disks().start(node)));
-      case "GET conversations" ->
-          respond(
-              exchange,
-              200,
-              Map.of("conversations", sidecar.conversations().stream().map(Json::fields).toList()));
-      case "GET contacts", "GET client-contacts" -> {
-        ContactLog log = sidecar.contactsOf(action.equals("GET contacts") ? node : NodeId.CLIENT);
-        respond(exchange, 200, Json.fields(log.since(number(exchange, "since").orElse(0))));
-      }
-      case "POST tests", "POST client-tests" ->
-          respond(
-              exchange,
-              200,
-              actOnTests(
-                  sidecar.contactsOf(action.equals("POST tests") ? node : NodeId.CLIENT),
-                  Json.parse(body(exchange))));
-      case "GET feed" -> respond(exchange, 200, Map.of("port", sidecar.feedPort()));
-      case "POST points" -> respond(exchange, 200, points.answer(Json.parse(body(exchange))));
-      default -> respond(exchange, 200, actOnMachine(exchange, node, action));
+      default -> respond(exchange, 200, act(exchange, node, action));
     }
+  }
+
+  /** Serves the requests that concern neither faults nor events, and returns the answer. */
+  private Map<String, Object> act(HttpExchange exchange, NodeId node, String action)
+      throws IOException, InterruptedException, Refusal {
+    Network network = sidecar.network();
+    NodeId tester = action.contains(" client-") ? NodeId.CLIENT : node;
+    return switch (action) {
+      case "GET state" -> Json.fields(sidecar.status(node));
+      case "POST start" -> Map.of("pid", sidecar.disks().start(node));
+      case "GET peers" -> Map.of("carried", network.carriesPeers());
+      case "GET conversations" ->
+          Map.of("conversations", network.conversations().stream().map(Json::fields).toList());
+      case "GET contacts", "GET client-contacts" ->
+          Json.fields(network.contactsOf(tester).since(number(exchange, "since").orElse(0)));
+      case "POST tests", "POST client-tests" ->
+          actOnTests(network.contactsOf(tester), Json.parse(body(exchange)));
+      case "GET feed" -> Map.of("port", sidecar.feedPort());
+      case "POST points" -> points.answer(Json.parse(body(exchange)));
+      default -> actOnMachine(exchange, node, action);
+    };
   }
 
   private Map<String, Object> actOnTests(ContactLog log, JsonObject order)
@@ -199,7 +200,6 @@ final class ControlServer implements AutoCloseable {
         long since = number(exchange, "since").orElse(0);
         yield Json.fields(disks.of(node, Job.DISK).record(since));
       }
-      case "GET peers" -> Map.of("carried", sidecar.carriesPeers());
       case "GET clock" -> Json.fields(disks.of(node, Job.CLOCK).clockRecord());
       default -> throw new Refusal("nodes that run another program do not support this");
     };

@@ -68,19 +68,14 @@ public final class Sidecar implements AutoCloseable {
   }
 
   private WatchedNode watch(SidecarConfig config, SidecarConfig.Node node) {
-    if (node.probes().isPresent()) {
-      return WatchedNode.of(node, node.probes().get(), hosts, raftAnswers, pace);
-    }
-    if (config.client().isEmpty()) {
-      return WatchedNode.ofRrmq(node, hosts, raftAnswers, pace);
-    }
     Consumer<String> errors =
         line -> log.accept("client for the status of " + node.id() + ": " + line);
-    return WatchedNode.of(
-        node,
-        ClientProgram.of("mqctl", config.client(), config.nodes(), errors).probing(hosts),
-        raftAnswers,
-        pace);
+    Optional<ClientProgram> client =
+        config.client().isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                ClientProgram.of("mqctl", config.client(), config.nodes(), errors).probing(hosts));
+    return new WatchedNode(node, client, hosts, raftAnswers, pace);
   }
 
   Optional<WatchedNode> node(NodeId id) {
@@ -115,10 +110,6 @@ public final class Sidecar implements AutoCloseable {
 
   int feedPort() {
     return feed.port();
-  }
-
-  boolean carriesPeers() {
-    return network.carriesPeers();
   }
 
   FaultTable faults(NodeId node) {
@@ -162,12 +153,8 @@ public final class Sidecar implements AutoCloseable {
             .toList();
   }
 
-  ContactLog contactsOf(NodeId host) throws Refusal {
-    return network.contactsOf(host);
-  }
-
-  List<Conversation> conversations() {
-    return network.conversations();
+  Network network() {
+    return network;
   }
 
   Hosts hosts() {

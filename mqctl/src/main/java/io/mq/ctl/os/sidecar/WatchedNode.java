@@ -100,52 +100,40 @@ final class WatchedNode implements AutoCloseable {
   /** The {@link #incarnation} after the latest answer; empty after a failure. */
   private volatile Optional<String> lastProcess = Optional.empty();
 
-  private WatchedNode(
-      SidecarConfig.Node node, Probe probe, Runnable onClose, RaftAnswers raftAnswers, Pace pace) {
+  /**
+   * Starts to poll a node: with the probes of its cluster file, or else through the client program,
+   * or else with the RRMQ API.
+   */
+  WatchedNode(
+      SidecarConfig.Node node,
+      Optional<ClientProgram> client,
+      Hosts hosts,
+      RaftAnswers raftAnswers,
+      Pace pace) {
     this.pace = pace;
     this.raftAnswers = raftAnswers;
     this.node = node;
     this.folder = Optional.ofNullable(node.folder()).map(Path::of);
     this.probesByCommand = node.probes().filter(NodeProbes::hasCommand).isPresent();
-    this.probe = probe;
-    this.onClose = onClose;
+    if (client.isPresent() && node.probes().isEmpty()) {
+      probe =
+          () ->
+              client
+                  .get()
+                  .request(node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS);
+      onClose = client.get()::close;
+    } else {
+      Dialer dialer = (host, port) -> hosts.route(node.id(), host, port);
+      Http http = new Http(CONNECT_TIMEOUT_MILLIS, 1, Credentials.NONE, dialer);
+      probe =
+          node.probes().isPresent()
+              ? () -> new JsonObject(Map.of("role", node.probes().get().role(http, hosts)))
+              : () -> ask(node, http);
+      onClose = http::close;
+    }
     // Probes open sockets; see Hosts.route.
     this.thread =
         Thread.ofPlatform().daemon().name("poll " + node.id()).start(this::pollRepeatedly);
-  }
-
-  /** Returns a node whose status a client program knows. */
-  static WatchedNode of(
-      SidecarConfig.Node node, ClientProgram client, RaftAnswers answers, Pace pace) {
-    return new WatchedNode(
-        node,
-        () -> client.request(node.id().toString(), Map.of("type", "status"), CLIENT_TIMEOUT_MILLIS),
-        client::close,
-        answers,
-        pace);
-  }
-
-  /** Returns a node whose status the probes of its cluster file tell. */
-  static WatchedNode of(
-      SidecarConfig.Node node, NodeProbes probes, Hosts hosts, RaftAnswers answers, Pace pace) {
-    Http http = http(node, hosts);
-    return new WatchedNode(
-        node,
-        () -> new JsonObject(Map.of("role", probes.role(http, hosts))),
-        http::close,
-        answers,
-        pace);
-  }
-
-  /** Returns a node that speaks the RRMQ API. */
-  static WatchedNode ofRrmq(SidecarConfig.Node node, Hosts hosts, RaftAnswers answers, Pace pace) {
-    Http http = http(node, hosts);
-    return new WatchedNode(node, () -> ask(node, http), http::close, answers, pace);
-  }
-
-  private static Http http(SidecarConfig.Node node, Hosts hosts) {
-    Dialer dialer = (host, port) -> hosts.route(node.id(), host, port);
-    return new Http(CONNECT_TIMEOUT_MILLIS, 1, Credentials.NONE, dialer);
   }
 
   private static JsonObject ask(SidecarConfig.Node node, Http http) throws IOException {

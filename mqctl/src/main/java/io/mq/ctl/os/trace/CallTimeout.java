@@ -3,6 +3,7 @@ package io.mq.ctl.os.trace;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.mq.ctl.os.linux.Descriptor;
 import io.mq.ctl.os.linux.Linux;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -11,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
-import java.util.stream.IntStream;
 
 /**
  * The timeout of a call that fails with {@code EINTR} instead of being restarted. The numbers are
@@ -27,8 +27,6 @@ record CallTimeout(long nanos, long result) {
   private static final int SOL_SOCKET = 1;
   private static final int SO_RCVTIMEO = 20;
   private static final int SO_SNDTIMEO = 21;
-  private static final int PIDFD_OPEN = 434;
-  private static final int PIDFD_GETFD = 438;
 
   /** Returns that of the call that was interrupted; empty if it cannot be found out. */
   static Optional<CallTimeout> of(Caller caller, long[] registers) {
@@ -79,21 +77,19 @@ record CallTimeout(long nanos, long result) {
   /** Borrows the socket to read its option, which needs Linux 5.6. */
   private static Optional<CallTimeout> ofSocket(
       Caller caller, long descriptor, int option, long result) throws IOException {
-    int process = Linux.call("syscall", PIDFD_OPEN, caller.process(), 0);
-    int socket = process < 0 ? process : Linux.call("syscall", PIDFD_GETFD, process, descriptor, 0);
-    try (Arena arena = Arena.ofConfined()) {
+    Optional<Descriptor> copy = Descriptor.copy(caller.process(), descriptor);
+    if (copy.isEmpty()) {
+      return Optional.empty();
+    }
+    try (Descriptor socket = copy.get();
+        Arena arena = Arena.ofConfined()) {
       MemorySegment time = arena.allocate(JAVA_LONG, 2);
       long size = arena.allocateFrom(JAVA_INT, 2 * Long.BYTES).address();
-      if (socket < 0
-          || Linux.call("getsockopt", socket, SOL_SOCKET, option, time.address(), size) < 0) {
+      if (Linux.call("getsockopt", socket.number(), SOL_SOCKET, option, time.address(), size) < 0) {
         return Optional.empty();
       }
       long nanos = nanos(time.getAtIndex(JAVA_LONG, 0), 1_000 * time.getAtIndex(JAVA_LONG, 1));
       return Optional.of(new CallTimeout(nanos == 0 ? Long.MAX_VALUE : nanos, result));
-    } finally {
-      IntStream.of(process, socket)
-          .filter(open -> open >= 0)
-          .forEach(open -> Linux.call("close", open));
     }
   }
 }

@@ -141,7 +141,7 @@ class DetachedProcessTest {
   }
 
   private LocalProcess start(List<String> command, Path log) {
-    return DetachedProcess.start("it", command, Map.of("WORD", "of mq"), folder, log);
+    return DetachedProcess.PLAIN.start("it", command, Map.of("WORD", "of mq"), folder, log);
   }
 
   @Test

@@ -41,10 +41,10 @@ class WatchedNodeTest {
             List.of(),
             0);
     WatchedNode node =
-        WatchedNode.of(
+        new WatchedNode(
             new SidecarConfig.Node(
                 new NodeId(1), "http://127.0.0.1:1", folder.toString(), Optional.of(probes)),
-            probes,
+            Optional.empty(),
             Hosts.THIS_MACHINE,
             new RaftAnswers(List.of("n1")),
             new Pace());

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sandbox.view;
 
+import io.mq.ctl.os.linux.Descriptor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,12 +16,12 @@ public final class View implements AutoCloseable {
 
   private final Layers layers;
   private final Changes changes;
-  private final Optional<Handle> userNamespace;
-  private final Handle namespace;
-  private final Handle root;
+  private final Optional<Descriptor> userNamespace;
+  private final Descriptor namespace;
+  private final Descriptor root;
   private final Path namespaceName;
   private final ViewSpec spec;
-  private final Map<Path, Handle> own = new HashMap<>();
+  private final Map<Path, Descriptor> own = new HashMap<>();
   private boolean isLeft;
 
   /** Takes hold of the view of a thread, given its folder in {@code /proc}. */
@@ -28,19 +29,19 @@ public final class View implements AutoCloseable {
       Path thread,
       ViewSpec spec,
       Layers layers,
-      Optional<Handle> userNamespace,
+      Optional<Descriptor> userNamespace,
       Inheritance inheritance)
       throws IOException {
     this.layers = layers;
     this.userNamespace = userNamespace;
     this.spec = spec;
-    root = Handle.open(thread.resolve("root"));
+    root = Descriptor.open(thread.resolve("root"));
     inheritance.passTo(root.folder());
     changes = layers.changes();
     namespaceName = Files.readSymbolicLink(thread.resolve("ns/mnt"));
-    namespace = Handle.open(thread.resolve("ns/mnt"));
+    namespace = Descriptor.open(thread.resolve("ns/mnt"));
     for (Path folder : spec.own()) {
-      own.put(folder, Handle.open(Path.of(thread + "/root" + folder)));
+      own.put(folder, Descriptor.open(Path.of(thread + "/root" + folder)));
     }
   }
 
@@ -54,9 +55,9 @@ public final class View implements AutoCloseable {
     if (isLeft) {
       throw new IllegalStateException("the view is closed");
     }
-    List<String> words = new ArrayList<>(List.of("nsenter", "--mount=" + namespace.link()));
+    List<String> words = new ArrayList<>(List.of("nsenter", "--mount=" + namespace.path()));
     userNamespace.ifPresent(
-        user -> words.addAll(List.of("--user=" + user.link(), "--preserve-credentials")));
+        user -> words.addAll(List.of("--user=" + user.path(), "--preserve-credentials")));
     words.add("--");
     return words;
   }
@@ -102,7 +103,7 @@ public final class View implements AutoCloseable {
   private void unmount() {
     if (!isLeft) {
       isLeft = true;
-      own.values().forEach(Handle::close);
+      own.values().forEach(Descriptor::close);
       root.close();
       namespace.close();
     }

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sandbox.view;
 
+import io.mq.ctl.os.linux.Descriptor;
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.linux.MountTable;
 import java.io.DataInputStream;
@@ -30,8 +31,8 @@ public final class Views implements AutoCloseable {
   private final Map<ViewSpec, ViewPlan> plans = new HashMap<>();
   private final AtomicLong opened = new AtomicLong();
   private final OverlayMode mode;
-  private final Handle layers;
-  private final Optional<Handle> userNamespace;
+  private final Descriptor layers;
+  private final Optional<Descriptor> userNamespace;
 
   /**
    * Starts the server.
@@ -56,12 +57,12 @@ public final class Views implements AutoCloseable {
     answers = new DataInputStream(server.getInputStream());
     mode = OverlayMode.valueOf(answer());
     Path proc = Path.of("/proc/" + server.pid());
-    layers = Handle.open(Path.of(proc + "/root" + folder).resolve(ViewServer.LAYERS));
+    layers = Descriptor.open(Path.of(proc + "/root" + folder).resolve(ViewServer.LAYERS));
     Path user = proc.resolve("ns/user");
     userNamespace =
         Files.isSameFile(user, Path.of("/proc/self/ns/user"))
             ? Optional.empty()
-            : Optional.of(Handle.open(user));
+            : Optional.of(Descriptor.open(user));
   }
 
   private List<String> command() {
@@ -117,7 +118,7 @@ public final class Views implements AutoCloseable {
     Layers prepared;
     try {
       Map<Path, Path> kept = earlier.isPresent() ? earlier.get().leave() : Map.of();
-      prepared = new Layers(plan(spec), mode, layers.link().resolve(name), served, kept);
+      prepared = new Layers(plan(spec), mode, layers.path().resolve(name), served, kept);
     } finally {
       earlier.ifPresent(View::close);
     }
@@ -147,7 +148,7 @@ public final class Views implements AutoCloseable {
   @Override
   public void close() {
     layers.close();
-    userNamespace.ifPresent(Handle::close);
+    userNamespace.ifPresent(Descriptor::close);
     server.destroyForcibly().onExit().join();
   }
 }
