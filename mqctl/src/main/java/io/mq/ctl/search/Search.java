@@ -149,7 +149,6 @@ public final class Search implements AutoCloseable {
           new SearchResult(
               folder.path(),
               loop.progress(),
-              options,
               acceptance,
               backWithinMillis.map(Durations::format),
               stop);

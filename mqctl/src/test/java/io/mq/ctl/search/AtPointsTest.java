@@ -57,7 +57,9 @@ class AtPointsTest {
 
     List<Move> aimed =
         search.jobs.stream()
-            .flatMap(it -> it.job().task().run().stream())
+            .map(it -> it.job().task())
+            .filter(it -> !(it instanceof Task.Start))
+            .map(Task::script)
             .flatMap(script -> script.moves().stream())
             .filter(move -> move.aim().isPresent())
             .toList();

@@ -152,7 +152,9 @@ class LoopTest {
 
     Task.Script series =
         search(slow, "db:kill", "").call(HOURS).jobs.stream()
-            .flatMap(it -> it.job().task().run().stream())
+            .map(it -> it.job().task())
+            .filter(it -> !(it instanceof Task.Start))
+            .map(Task::script)
             .filter(it -> it.moves().stream().anyMatch(move -> move.times() > 1))
             .findFirst()
             .orElseThrow();

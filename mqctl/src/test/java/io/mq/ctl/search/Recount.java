@@ -88,7 +88,7 @@ final class Recount {
           assertTrue(counts.find(), screen);
           int tries = number(counts.group(2), 1);
           long missedShortenings =
-              search.progress().journal().of(finding.id()).stream()
+              search.progress().known().journal.of(finding.id()).stream()
                   .filter(it -> it.purpose() == Journal.Purpose.SHORTENING && !it.shows(finding))
                   .count();
           assertEquals(1 + repeats.size(), tries + missedShortenings, screen);

@@ -64,7 +64,7 @@ final class SimulatedCluster {
   }
 
   Result run(Task task, boolean hasCompany, boolean runsOnce) {
-    Task.Script script = task.run().orElseThrow();
+    Task.Script script = task.script();
     Run run = new Run(script, hasCompany);
     boolean keepsPass =
         task instanceof Task.Pair

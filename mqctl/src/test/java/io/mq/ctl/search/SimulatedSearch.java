@@ -213,19 +213,16 @@ public final class SimulatedSearch {
       clusters.put(job.lane(), new SimulatedCluster(model, random));
     }
     Optional<Result> result =
-        job.task()
-            .run()
-            .map(_ -> clusters.get(job.lane()).run(job.task(), count > 1, progress().passesOnce()));
+        Optional.of(job.task())
+            .filter(it -> !(it instanceof Task.Start))
+            .map(task -> clusters.get(job.lane()).run(task, count > 1, progress().passesOnce()));
     long millis =
         (job.isFresh() ? model.startMillis : 0)
             + result.map(Result::tookMillis).orElseGet(this::warmUpMillis);
     // Half of a run is waiting, which a busy machine does not make longer.
     long slowed = Math.round(millis * (1 + Math.max(1, load)) / 2 * random.nextDouble(0.9, 1.1));
     return new Running(
-        job,
-        result.map(it -> distortion.apply(job.task().run().orElseThrow(), it)),
-        slowed,
-        now + slowed);
+        job, result.map(it -> distortion.apply(job.task().script(), it)), slowed, now + slowed);
   }
 
   private long warmUpMillis() {
@@ -291,7 +288,7 @@ public final class SimulatedSearch {
 
   public SearchResult result(Path folder) {
     return new SearchResult(
-        folder, progress(), options, acceptance, Optional.of("60s"), SearchResult.Stop.IN_ORDER);
+        folder, progress(), acceptance, Optional.of("60s"), SearchResult.Stop.IN_ORDER);
   }
 
   Status status() {

@@ -115,9 +115,7 @@ class StormPlanTest {
     assertEquals(List.of("storm short-log"), search.result().entries().getFirst().places());
     assertEquals(
         List.of(30_000L),
-        search.jobs.getLast().job().task().run().orElseThrow().moves().stream()
-            .map(Move::forMillis)
-            .toList());
+        search.jobs.getLast().job().task().script().moves().stream().map(Move::forMillis).toList());
   }
 
   @Test

@@ -168,7 +168,7 @@ class TableTest {
             .map(it -> it.job().task())
             .dropWhile(it -> !(it instanceof Task.Try))
             .filter(Task.Repeat.class::isInstance)
-            .map(it -> it.run().orElseThrow().moves().getFirst().outage())
+            .map(it -> it.script().moves().getFirst().outage())
             .toList();
 
     assertEquals(List.of(Outage.VANISH, Outage.REBOOT), repeatedAmongTrials.reversed());

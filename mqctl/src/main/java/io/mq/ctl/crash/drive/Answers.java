@@ -14,41 +14,20 @@ import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
 
 /**
  * What the rule says of states. Its process sees each once, whichever run has left it. Thread-safe.
+ *
+ * @param isDurable whether no crash may undo a command that has succeeded
+ * @param limit after which the process counts as hanging
+ * @param known what the process has said so far
  */
-final class Answers {
+record Answers(Rule rule, boolean isDurable, Duration limit, ConcurrentMap<Key, Outcome> known) {
 
-  private record Key(long folder, String said, OptionalInt exit) {}
-
-  private final Map<Key, Outcome> known = new ConcurrentHashMap<>();
-  private final Rule rule;
-  private final boolean isDurable;
-  private final Duration limit;
-
-  /**
-   * Creates the answers of a rule whose process counts as hanging after a limit.
-   *
-   * @param isDurable whether no crash may undo a command that has succeeded
-   */
-  Answers(Rule rule, boolean isDurable, Duration limit) {
-    this.rule = rule;
-    this.isDurable = isDurable;
-    this.limit = limit;
-  }
-
-  Rule rule() {
-    return rule;
-  }
-
-  Duration limit() {
-    return limit;
-  }
+  record Key(long folder, String said, OptionalInt exit) {}
 
   /** Returns the answer for a state, which is unknown if the deadline comes first. */
   Answer of(Worker worker, Recorded run, Question question, long deadline)

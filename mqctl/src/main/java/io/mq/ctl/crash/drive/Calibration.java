@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Tries the user's process on what the command leaves without a crash, and derives the rule. */
 final class Calibration {
@@ -50,7 +51,11 @@ final class Calibration {
           case CHECK, STAYING_CHECK -> trial.ofCheck(clean);
         };
     Duration patience = Collections.max(List.of(trial.longest.multipliedBy(HANG_FACTOR), MIN_HANG));
-    return new Answers(rule, plan.criterion().isDurable(), plan.checkTimeout().orElse(patience));
+    return new Answers(
+        rule,
+        plan.criterion().isDurable(),
+        plan.checkTimeout().orElse(patience),
+        new ConcurrentHashMap<>());
   }
 
   private Rule ofCheck(Recorded clean) throws IOException, InterruptedException, Unfit {

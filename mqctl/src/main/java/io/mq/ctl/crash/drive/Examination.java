@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -237,7 +238,8 @@ final class Examination {
               new Grouping(plan, files, clean, acceptance)
                   .findings(
                       rejected, search.statesAtEnd(), whileSorting, answers.until(worker, end));
-          Verifier verifier = new Verifier(worker, answers, needsOutside, until, grace);
+          Verifier verifier =
+              new Verifier(worker, answers, needsOutside, until, grace, new LinkedHashSet<>());
           all.addAll(verifier.verified(found));
           doubts.addAll(0, verifier.doubts());
           // Beside a violation, which comes first, a doubt is only a note.

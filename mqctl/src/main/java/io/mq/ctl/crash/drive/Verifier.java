@@ -17,38 +17,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Verifies each finding while nothing else runs. */
-final class Verifier {
-
-  private final Worker worker;
-  private final Answers answers;
-  private final boolean writesOutside;
-  private final long deadline;
-  private final Duration grace;
-  private final Set<Doubt> doubts = new LinkedHashSet<>();
-
-  /**
-   * Creates a verifier for one list of findings.
-   *
-   * @param writesOutside whether the check may depend on files of the command that are not tested
-   * @param grace how long each step may take for the first finding, on which the verdict rests
-   */
-  Verifier(Worker worker, Answers answers, boolean writesOutside, long deadline, Duration grace) {
-    this.worker = worker;
-    this.answers = answers;
-    this.writesOutside = writesOutside;
-    this.deadline = deadline;
-    this.grace = grace;
-  }
-
-  List<Doubt> doubts() {
-    return List.copyOf(doubts);
-  }
+/**
+ * Verifies each finding of one list while nothing else runs.
+ *
+ * @param writesOutside whether the check may depend on files of the command that are not tested
+ * @param grace how long each step may take for the first finding, on which the verdict rests
+ * @param doubts begins empty, and takes the reasons for which findings are dropped
+ */
+record Verifier(
+    Worker worker,
+    Answers answers,
+    boolean writesOutside,
+    long deadline,
+    Duration grace,
+    Set<Doubt> doubts) {
 
   /**
    * Checks that run at once can disturb each other, as over a fixed port. So a violation needs a

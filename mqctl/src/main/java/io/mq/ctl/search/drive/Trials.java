@@ -111,7 +111,7 @@ public final class Trials {
   Optional<Result> run(
       Testbed testbed, Task task, String name, Habits habits, Consumer<Reading> seen)
       throws IOException, InterruptedException {
-    Task.Script script = task.run().orElseThrow();
+    Task.Script script = task.script();
     boolean wasUsed = testbed.wasUsed();
     // A cluster is used again only after a pass, which a slow suite need not repeat. But most runs
     // without faults are there to show that the tests pass again and again.
@@ -158,11 +158,12 @@ public final class Trials {
    * Lets the tests pass once on a new cluster, so that no later failure is one of its start. For a
    * slow suite that costs too much, and such a failure only keeps the search to one cluster.
    */
-  void warmUp(Testbed testbed, Habits habits) throws IOException, InterruptedException {
+  void warmUp(Testbed testbed, Task.Script script, Habits habits)
+      throws IOException, InterruptedException {
     if (grid.layout().load() == Layout.Load.TESTS
         && !habits.passesOnce()
         && habits.pace().filter(Pace::outlastsOutage).isEmpty()) {
-      var _ = read(testbed, Task.Script.withoutFaults(0, 0, false), true, "first", habits, _ -> {});
+      var _ = read(testbed, script, true, "first", habits, _ -> {});
     }
   }
 
@@ -177,7 +178,7 @@ public final class Trials {
    */
   Result checkTests(Result result, Task task, Habits habits, Renewal cluster)
       throws IOException, InterruptedException {
-    Task.Script script = task.run().orElseThrow();
+    Task.Script script = task.script();
     Course.FailedRuns failed = result.tests().failedRuns();
     if (script.moves().isEmpty()
         || failed.places().isEmpty()

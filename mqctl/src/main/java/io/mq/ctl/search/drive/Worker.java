@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.host.KeptSidecar;
 import io.mq.ctl.search.drive.Trials.Habits;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Result;
+import io.mq.ctl.search.model.Task;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
@@ -75,39 +76,37 @@ public final class Worker implements AutoCloseable {
 
   private End perform(Job job, String name, Habits habits, Consumer<Reading> seen)
       throws IOException, InterruptedException {
-    if (job.isFresh()) {
-      discard();
-    }
-    setWorking(true);
     try {
-      if (isStopping) {
-        throw new InterruptedException();
-      }
-      if (job.isFresh()) {
-        testbed = Optional.of(sidecar.lendTo(() -> trials.open(job.isSupervised())));
-      }
-      if (job.task().run().isEmpty()) {
-        trials.warmUp(testbed.orElseThrow(), habits);
+      Testbed cluster = cluster(job.isFresh(), job.isSupervised());
+      if (job.task() instanceof Task.Start) {
+        trials.warmUp(cluster, job.task().script(), habits);
         return new End.Started();
       }
-      Optional<Result> result = trials.run(testbed.orElseThrow(), job.task(), name, habits, seen);
+      Optional<Result> result = trials.run(cluster, job.task(), name, habits, seen);
       return result.isEmpty()
           ? new End.Spoilt()
-          : new End.Ran(trials.checkTests(result.get(), job.task(), habits, this::renew));
+          : new End.Ran(
+              trials.checkTests(result.get(), job.task(), habits, () -> cluster(true, false)));
     } finally {
       setWorking(false);
     }
   }
 
-  private Testbed renew() throws IOException, InterruptedException {
+  /** Returns the cluster of this lane, which is replaced first if a fresh one is wanted. */
+  private Testbed cluster(boolean isFresh, boolean isSupervised)
+      throws IOException, InterruptedException {
     setWorking(false);
-    discard();
+    if (isFresh) {
+      discard();
+    }
     setWorking(true);
     if (isStopping) {
       throw new InterruptedException();
     }
-    testbed = Optional.of(sidecar.lendTo(() -> trials.open(false)));
-    return testbed.get();
+    if (isFresh) {
+      testbed = Optional.of(sidecar.lendTo(() -> trials.open(isSupervised)));
+    }
+    return testbed.orElseThrow();
   }
 
   /** The removal of a cluster is never interrupted, or its processes would stay. */

@@ -1,12 +1,9 @@
 package io.mq.ctl.search.loop;
 
-import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.judge.Ledger.Tally;
-import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Oddities.Doubt;
 import io.mq.ctl.search.judge.ParallelSafety;
 import io.mq.ctl.search.judge.Site;
@@ -21,7 +18,6 @@ import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.search.plan.Plan;
-import io.mq.ctl.search.plan.PointCatalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -34,7 +30,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** A view of what a search has shown, and of what it has left. */
-public final class Progress {
+public record Progress(Knowledge known, Plan plan, Observations observations) {
 
   /**
    * A point, and what has been tried there.
@@ -48,29 +44,6 @@ public final class Progress {
     public boolean wasTried() {
       return tallies.stream().anyMatch(it -> it.state().hasStruck());
     }
-  }
-
-  private final Knowledge known;
-  private final Plan plan;
-  private final Observations observations;
-
-  Progress(Knowledge known, Plan plan, Observations observations) {
-    this.observations = observations;
-    this.plan = plan;
-    this.known = known;
-  }
-
-  public Observations observations() {
-    return observations;
-  }
-
-  public Journal journal() {
-    return known.journal;
-  }
-
-  /** Returns true if the files could not be traced, and no trial that was chosen needs that. */
-  public boolean doesWithoutSupervisors() {
-    return known.baseline.doesWithoutSupervisors();
   }
 
   public Layout layout() {
@@ -170,15 +143,6 @@ public final class Progress {
     return known.findings.all();
   }
 
-  public boolean isAccepted(Suspicion finding) {
-    return known.findings.isAccepted(finding);
-  }
-
-  /** Returns the place that an entry for a finding names. */
-  public Site site(Suspicion finding) {
-    return known.findings.site(finding);
-  }
-
   /** Returns the findings that need more runs. */
   public List<Suspicion> unsettled() {
     return findings().stream().filter(it -> known.findings.need(it).isPresent()).toList();
@@ -188,10 +152,6 @@ public final class Progress {
     return known.baseline.seeksPoints();
   }
 
-  public PointCatalog.Saved catalog() {
-    return plan.catalog.saved();
-  }
-
   public Topology topology() {
     return known.baseline.topology();
   }
@@ -199,15 +159,6 @@ public final class Progress {
   /** Returns true if each run of the tests gets a new cluster, because they fail on a used one. */
   public boolean passesOnce() {
     return known.baseline.passesOnce();
-  }
-
-  public Course.Asked asked() {
-    return known.oddities.asked();
-  }
-
-  /** Returns every way in which the tests have failed. */
-  public List<Oddities.Shown> testFailures() {
-    return known.oddities.shown();
   }
 
   /**
@@ -339,7 +290,7 @@ public final class Progress {
         finding,
         twin,
         millis,
-        finding.filter(this::isAccepted).isPresent());
+        finding.filter(known.findings::isAccepted).isPresent());
   }
 
   /** Returns all points that have been seen. */
@@ -379,11 +330,6 @@ public final class Progress {
         .options
         .selection()
         .unmatched(plan.catalog.all().stream().map(KnownPoint::point).toList());
-  }
-
-  /** See {@link Plan#notAimed}. */
-  public List<Outage> notAimed() {
-    return plan.notAimed();
   }
 
   /** Returns the cells that the user has left out, but that a trial at a point needed first. */

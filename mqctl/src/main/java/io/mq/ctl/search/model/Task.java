@@ -7,7 +7,14 @@ import java.util.Optional;
 public sealed interface Task {
 
   /** Only starts a cluster, so that two runs can begin at the same time. */
-  record Start() implements Task {}
+  record Start() implements Task {
+
+    /** Returns the run that warms up the tests, if they need one. */
+    @Override
+    public Script script() {
+      return Script.withoutFaults(0, 0, false);
+    }
+  }
 
   /** Runs the load without faults, to learn its times and its points. */
   record Baseline(Script script) implements Task {}
@@ -51,6 +58,9 @@ public sealed interface Task {
     }
   }
 
+  /** Returns what it runs. */
+  Script script();
+
   /** Returns the attempts that it plays. */
   default List<Attempt> attempts() {
     return this instanceof Repeat it ? it.recipe().steps() : List.of();
@@ -59,18 +69,5 @@ public sealed interface Task {
   /** Returns the ids of the findings that it looks into. */
   default List<Integer> findings() {
     return this instanceof Repeat it ? List.of(it.finding()) : List.of();
-  }
-
-  /** Returns what it runs, unless it only starts a cluster. */
-  default Optional<Script> run() {
-    return switch (this) {
-      case Start _ -> Optional.empty();
-      case Baseline it -> Optional.of(it.script());
-      case Pair it -> Optional.of(it.script());
-      case Try it -> Optional.of(it.script());
-      case Repeat it -> Optional.of(it.script());
-      case Watch it -> Optional.of(it.script());
-      case Control it -> Optional.of(it.script());
-    };
   }
 }

@@ -175,7 +175,7 @@ record Confirmations(Knowledge known, Lanes lanes) {
         };
     Recipe recipe = task instanceof Task.Repeat repeat ? repeat.recipe() : finding.recipe();
     // The cluster is equipped as the command that repeats the finding would equip it.
-    long millis = NEW_CLUSTER_MILLIS + task.run().orElseThrow().lingerMillis();
+    long millis = NEW_CLUSTER_MILLIS + task.script().lingerMillis();
     return new Work(
         task,
         Share.FINDINGS,

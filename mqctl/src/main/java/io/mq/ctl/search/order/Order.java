@@ -47,7 +47,7 @@ public final class Order {
     this.plan = plan;
     this.lanes = lanes;
     this.spentMillis = new TreeMap<>(spentMillis);
-    rounds = new Rounds(known, plan, lanes);
+    rounds = new Rounds(known, plan, lanes, new Ranking(known, plan));
     confirmations = new Confirmations(known, lanes);
   }
 
@@ -175,7 +175,7 @@ public final class Order {
   private Job begin(Work work) {
     // After each change, the runs without faults come again, so they alone get no further.
     hasBegun |=
-        known.hasChanged ? !work.task().attempts().isEmpty() : work.task().run().isPresent();
+        known.hasChanged ? !work.task().attempts().isEmpty() : !(work.task() instanceof Task.Start);
     return lanes.begin(work, plan.prefersSupervisors());
   }
 

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * runs share a cluster. The checker of a built-in workload sees only the keys of its own run, so
  * there a run is a round of many attempts on a cluster that has seen no fault.
  */
-final class Rounds {
+record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
 
   private static final int MAX_ROUND = 24;
   private static final long ROUND_MILLIS = 40_000;
@@ -48,18 +48,6 @@ final class Rounds {
      */
     DEPENDENCY,
     NONE
-  }
-
-  private final Knowledge known;
-  private final Lanes lanes;
-  private final Plan plan;
-  private final Ranking ranking;
-
-  Rounds(Knowledge known, Plan plan, Lanes lanes) {
-    this.known = known;
-    this.plan = plan;
-    this.lanes = lanes;
-    ranking = new Ranking(known, plan);
   }
 
   /** Returns the next run of each share that has one. */

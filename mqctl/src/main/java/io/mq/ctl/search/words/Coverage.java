@@ -66,7 +66,9 @@ final class Coverage {
               .map(it -> it.outage().word() + " " + word(it.state()))
               .distinct()
               .collect(Collectors.joining(", ")),
-          word(place.point().occasion()));
+          place.point().occasion() == KnownPoint.Occasion.WORK
+              ? "at work"
+              : word(place.point().occasion()));
     }
 
     private static String word(KnownPoint.Origin origin) {
@@ -78,15 +80,6 @@ final class Coverage {
         case FAULT_AT_POINT -> "after a fault at a point";
         case TWO_FAULTS -> "after two faults at points";
         case FIRST_USE -> "as the load began";
-      };
-    }
-
-    private static String word(KnownPoint.Occasion occasion) {
-      return switch (occasion) {
-        case WORK -> "at work";
-        case STARTING -> "starting";
-        case RECOVERING -> "recovering";
-        case CATCHING_UP -> "catching up";
       };
     }
 
@@ -163,14 +156,14 @@ final class Coverage {
     Outcome doubt =
         Outcome.of(Remark.Why.TOO_MANY_POINTS.about(""))
             .signed(List.of("unclear: TOO_MANY_POINTS"));
-    return progress.catalog().isCutOff() ? Optional.of(doubt) : Optional.empty();
+    return progress.plan().catalog.saved().isCutOff() ? Optional.of(doubt) : Optional.empty();
   }
 
   /**
    * Returns a sentence with the outages that were not aimed at points, because they always fail.
    */
   Optional<String> notAimed() {
-    List<String> words = progress.notAimed().stream().map(Outage::word).sorted().toList();
+    List<String> words = progress.plan().notAimed().stream().map(Outage::word).sorted().toList();
     return words.isEmpty()
         ? Optional.empty()
         : Optional.of(

@@ -23,7 +23,7 @@ record FailureList(Progress progress) {
    */
   private List<Shown> notJudged() {
     Map<List<Object>, Shown> alike = new LinkedHashMap<>();
-    progress.testFailures().stream()
+    progress.known().oddities.shown().stream()
         .filter(it -> !it.isQuestion() && !isInFinding(it))
         .sorted(
             Comparator.comparing((Shown it) -> it.failure().sign())
@@ -80,9 +80,10 @@ record FailureList(Progress progress) {
     whyNot.put(
         "wrong answers",
         progress.places().stream().anyMatch(Progress.Place::wasTried)
-            ? progress.asked().whyNotWrongAnswers().map(FailureList::because)
+            ? progress.known().oddities.asked().whyNotWrongAnswers().map(FailureList::because)
             : Optional.of("no fault was tried at a single request"));
-    whyNot.put("lost work", progress.asked().whyNotLostWork().map(FailureList::because));
+    whyNot.put(
+        "lost work", progress.known().oddities.asked().whyNotLostWork().map(FailureList::because));
     StringBuilder text =
         new StringBuilder(
             "Checked: "
@@ -118,7 +119,7 @@ record FailureList(Progress progress) {
   /** Returns them all for programs. The names are stable. */
   List<Map<String, Object>> asMaps() {
     List<Map<String, Object>> maps = new ArrayList<>();
-    for (Shown it : progress.testFailures()) {
+    for (Shown it : progress.known().oddities.shown()) {
       Map<String, Object> map = it.failure().asMap();
       map.put("trial", it.place().isEmpty() ? null : it.place());
       String excuse = isInFinding(it) ? "the result of that run says what it means" : "not judged";

@@ -158,7 +158,7 @@ public final class Narrator {
   private static String trial(List<Attempt> tried, Outcome outcome, Progress progress) {
     String label = OutcomeText.label(outcome);
     if (progress.allFindings().stream()
-        .anyMatch(it -> progress.isAccepted(it) && it.outcome().equals(outcome))) {
+        .anyMatch(it -> progress.known().findings.isAccepted(it) && it.outcome().equals(outcome))) {
       return label + " (accepted)";
     }
     if (outcome.symptom().isPresent()) {

@@ -43,7 +43,7 @@ final class Notes {
               + Words.some(gone)
               + ". If it depends on timing, that does not prove a fix.");
     }
-    if (progress.doesWithoutSupervisors()) {
+    if (progress.known().baseline.doesWithoutSupervisors()) {
       notes.add(
           "No fault was tried at a file operation, because the system failed when mqctl traced"
               + " its files.");

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The result of a search as the test cases of JUnit XML. */
-record ResultCases(Summary summary) {
+record ResultCases(SearchResult summary) {
   /**
    * Returns a test case for each cell, for the points, and one for a verdict that none has.
    *

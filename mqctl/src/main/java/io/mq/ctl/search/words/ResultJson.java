@@ -14,16 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The result of a search for programs. The names are stable. */
-record ResultJson(Summary summary) {
-  /** Takes the limit for coming back; a template has none. */
-  Map<String, Object> asMap(Optional<String> backWithin) {
+record ResultJson(SearchResult summary) {
+  Map<String, Object> asMap() {
     List<Map<String, Object>> others = summary.otherFindings.stream().map(this::asMap).toList();
     Map<String, Object> map =
         Json.object(
             "folder", summary.folder.toString(),
             "verdict", summary.verdict().status().name(),
             "reason", summary.verdict().reason(),
-            "back_within", backWithin.orElse(null),
+            "back_within", summary.backWithin.orElse(null),
             "fault_ms", summary.pace.map(Pace::forMillis).orElse(null),
             "cells", summary.cells.stream().map(this::asMap).toList(),
             "points", summary.coverage.map(it -> it.asMap(others)).orElse(null),

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The result of a search for a terminal. What decides the verdict comes late, where a log ends. */
-record ResultLines(Summary summary) {
+record ResultLines(SearchResult summary) {
   List<String> lines(boolean isVerbose) {
     Status verdict = summary.verdict().status();
     AcceptReview review = summary.triage.review;

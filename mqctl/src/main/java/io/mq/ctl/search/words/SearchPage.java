@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The report of a search: its verdict with its story, its tables, and its other findings. */
-public record SearchPage(Summary summary) {
+public record SearchPage(SearchResult summary) {
   /** The class of a cell in the page's style. */
   public enum Look {
     PLAIN,

@@ -113,7 +113,7 @@ record StormReport(List<Row> rows, long storms) {
   private static List<Cued.Stormed> played(Progress progress) {
     List<Cued.Stormed> played = new ArrayList<>();
     Set<String> folders = new HashSet<>();
-    for (Journal.Entry run : progress.journal().all()) {
+    for (Journal.Entry run : progress.known().journal.all()) {
       folders.add(run.folder());
       played.addAll(run.storms());
     }

@@ -12,7 +12,6 @@ import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
-import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.FindingKey;
@@ -51,9 +50,9 @@ final class Triage {
    *
    * @param cutOff the doubt that there were too many points
    */
-  Triage(TrialKeys keys, Progress progress, Selection selection, Optional<Outcome> cutOff) {
+  Triage(TrialKeys keys, Progress progress, Optional<Outcome> cutOff) {
     this.keys = keys;
-    journal = progress.journal();
+    journal = progress.known().journal;
     layout = progress.layout();
     // Wrong answers and exits come before expired limits, and what has shown most before the rest.
     progress.allFindings().stream()
@@ -69,7 +68,9 @@ final class Triage {
             it ->
                 items.add(
                     new Item(
-                        keys.key(progress.site(it), it.outcome()), it.outcome(), Optional.of(it))));
+                        keys.key(progress.known().findings.site(it), it.outcome()),
+                        it.outcome(),
+                        Optional.of(it))));
     for (Tally tally : progress.tallies()) {
       tally
           .outcome()
@@ -95,9 +96,7 @@ final class Triage {
     }
     findings = groups.stream().map(this::finding).toList();
     review =
-        keys.file()
-            .review(
-                findings.stream().map(Finding::keys).toList(), keys.wasTried(progress, selection));
+        keys.file().review(findings.stream().map(Finding::keys).toList(), keys.wasTried(progress));
   }
 
   Tries tries(Suspicion finding) {

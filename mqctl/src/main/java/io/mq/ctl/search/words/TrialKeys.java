@@ -98,20 +98,21 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
   }
 
   /** Returns a test of whether the finding of an entry has had its chance to show. */
-  Predicate<AcceptedEntry> wasTried(Progress progress, Selection selection) {
+  Predicate<AcceptedEntry> wasTried(Progress progress) {
     Set<String> open =
         progress.open().stream().map(it -> place(Site.of(it))).collect(Collectors.toSet());
     Set<String> struck =
         Stream.concat(
                 progress.tallies().stream().filter(TrialKeys::hasActed).map(Site::of),
-                progress.allFindings().stream().map(progress::site))
+                progress.allFindings().stream().map(progress.known().findings::site))
             .map(this::place)
             .collect(Collectors.toSet());
     boolean isWhole =
         progress.isFinished()
             && progress.obstacle().isEmpty()
-            && selection.equals(new Selection(List.of(), List.of()));
-    boolean hasSeenAllPoints = isWhole && progress.seeksPoints() && progress.notAimed().isEmpty();
+            && progress.known().options.selection().equals(new Selection(List.of(), List.of()));
+    boolean hasSeenAllPoints =
+        isWhole && progress.seeksPoints() && progress.plan().notAimed().isEmpty();
     return entry ->
         lacksService(entry)
             || (struck.contains(entry.place()) && !open.contains(entry.place()))
@@ -122,7 +123,7 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
   /** The fix of a bug often removes its point. */
   private static boolean lacksPoint(AcceptedEntry entry, Progress progress) {
     return entry.place().contains(BEFORE)
-        && progress.catalog().points().stream()
+        && progress.plan().catalog.saved().points().stream()
             .noneMatch(it -> entry.place().contains(BEFORE + it.point().name()));
   }
 

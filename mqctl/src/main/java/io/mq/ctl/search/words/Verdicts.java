@@ -5,7 +5,6 @@ import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
-import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.FindingKey;
@@ -21,7 +20,7 @@ import java.util.Optional;
  *
  * @param summary all of it but its entries and its remarks, which come from here
  */
-record Verdicts(Summary summary, Progress progress, Options options) {
+record Verdicts(SearchResult summary, Progress progress) {
   /** Returns the verdict of the search first, and then all else that is not well. */
   List<Finding> entries() {
     List<Finding> entries = new ArrayList<>();
@@ -32,7 +31,9 @@ record Verdicts(Summary summary, Progress progress, Options options) {
           Finding.of(
               "UNFINISHED",
               Status.UNDECIDED,
-              summary.ending + "." + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")));
+              summary.stop.ending
+                  + "."
+                  + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")));
     }
     if (!progress.formerFailures().isEmpty()) {
       entries.add(
@@ -75,7 +76,7 @@ record Verdicts(Summary summary, Progress progress, Options options) {
 
   private boolean areNotAimedAccepted() {
     List<String> places = acceptedPlaces();
-    return progress.notAimed().stream()
+    return progress.plan().notAimed().stream()
         .allMatch(
             it -> places.stream().anyMatch(place -> place.endsWith(":" + it.unaimed().word())));
   }
@@ -143,7 +144,7 @@ record Verdicts(Summary summary, Progress progress, Options options) {
   }
 
   private String whyNoPoints() {
-    if (!options.selection().hasPoints() || progress.seeksPoints()) {
+    if (!progress.known().options.selection().hasPoints() || progress.seeksPoints()) {
       return "";
     }
     return progress.passesOnce()

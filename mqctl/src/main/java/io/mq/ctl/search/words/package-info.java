@@ -1,7 +1,7 @@
 /**
- * Job: tells what a search has shown. {@code Summary} counts the records of the trials once. The
- * terminal ({@code ResultLines}), the page ({@code SearchPage}), JSON ({@code ResultJson}) and
- * JUnit XML ({@code ResultCases}) are made from that summary alone, so they cannot disagree. {@code
+ * Job: tells what a search has shown. {@code SearchResult} counts the records of the trials once.
+ * The terminal ({@code ResultLines}), the page ({@code SearchPage}), JSON ({@code ResultJson}) and
+ * JUnit XML ({@code ResultCases}) are made from that result alone, so they cannot disagree. {@code
  * Narrator} reports the progress meanwhile, and {@code OutcomeText} words what the judge has
  * concluded.
  *

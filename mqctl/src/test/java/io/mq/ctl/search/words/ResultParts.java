@@ -7,26 +7,26 @@ import java.util.List;
 public record ResultParts(SearchResult result) {
 
   public List<Finding> accepted() {
-    return result.summary.accepted;
+    return result.accepted;
   }
 
   public List<String> notes() {
-    return result.summary.notes();
+    return result.notes();
   }
 
   public String notTried() {
-    return result.summary.untried.sentence(true).orElse("");
+    return result.untried.sentence(true).orElse("");
   }
 
   public List<String> blindSpots() {
-    return result.summary.blindSpots;
+    return result.blindSpots;
   }
 
   public List<List<String>> points() {
-    return result.summary.points();
+    return result.points();
   }
 
   public OutageTable table() {
-    return result.summary.table;
+    return result.table;
   }
 }

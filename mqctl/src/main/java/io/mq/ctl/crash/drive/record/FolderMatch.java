@@ -16,16 +16,7 @@ import java.util.Optional;
  * Confirms that real folders hold what a model says. That is the usual case, and takes much less
  * than reading them into a new model.
  */
-final class FolderMatch {
-
-  private final Folder folder;
-  private final boolean trustsTimes;
-  private final Map<Object, Integer> numbers = new HashMap<>();
-
-  private FolderMatch(Folder folder, boolean trustsTimes) {
-    this.folder = folder;
-    this.trustsTimes = trustsTimes;
-  }
+record FolderMatch(Folder folder, boolean trustsTimes, Map<Object, Integer> numbers) {
 
   /**
    * Returns the numbers of the inodes by their real device and inode, if all matches.
@@ -33,7 +24,7 @@ final class FolderMatch {
    * @param trustsTimes whether a file with the right size and time has the right contents
    */
   static Optional<Map<Object, Integer>> of(Roots roots, Folder folder, boolean trustsTimes) {
-    FolderMatch match = new FolderMatch(folder, trustsTimes);
+    FolderMatch match = new FolderMatch(folder, trustsTimes, new HashMap<>());
     try {
       for (Roots.Root root : roots.all()) {
         int number = root.name().isEmpty() ? Folder.ROOT : folder.lookUp(Folder.ROOT, root.name());
