@@ -76,14 +76,11 @@ final class ElectionFaults {
    */
   private static Injected staleLeader(PlannedFault fault, Target target) {
     List<NodeId> nodes = target.select(fault.nodes());
-    TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();
-    FaultPlan.ofNodes(new ClockDrift(0.25), nodes, FaultPlan.Options.lease(LEASE_MILLIS))
-        .specs()
-        .forEach(
-            (node, slowClock) ->
-                specs.put(
-                    node,
-                    List.of(slowClock.getFirst(), FaultSpec.network(new Block(), LEASE_MILLIS))));
+    FaultPlan slow =
+        FaultPlan.ofNodes(new ClockDrift(0.25), nodes, FaultPlan.Options.lease(LEASE_MILLIS));
+    FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS);
+    TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>(slow.specs());
+    specs.replaceAll((_, slowClock) -> List.of(slowClock.getFirst(), block));
     return target.inject(new FaultPlan(specs), nodes, "isolated, with a slow clock");
   }
 

@@ -11,6 +11,7 @@ import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.cluster.fault.Tells;
 import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The faults that are built from the parts of an {@link Outage}, where no plain fault does it. */
@@ -163,7 +163,8 @@ final class MachineFaults {
         new ArrayList<>(named.isEmpty() ? callers(late, 0, target) : target.select(named));
     others.removeAll(late);
     if (others.isEmpty()) {
-      throw ClusterException.failed("no other node has connected to " + names(late) + ".");
+      throw ClusterException.failed(
+          "no other node has connected to " + NodeNames.join(" ", late) + ".");
     }
     List<NodeId> starting = target.stop(others, false);
     Injected begun = begin(outage, fault, late, target);
@@ -211,9 +212,5 @@ final class MachineFaults {
             .map(Conversation::from)
             .toList();
     return target.all().stream().filter(node -> callers.contains(node.toString())).toList();
-  }
-
-  private static String names(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(" "));
   }
 }

@@ -31,7 +31,21 @@ public sealed interface Failure extends Objection {
   }
 
   /** Returns when it began to show. */
-  long nanos();
+  default long nanos() {
+    return switch (this) {
+      case WrongAnswer it ->
+          it.violation().operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
+      case BrokenRule it -> it.breach().nanos();
+      case Breached it -> it.breach().time();
+      case LoggedBug it -> it.bug().time();
+      case Exited it -> it.exit().time();
+      case Stalled it -> it.time();
+      case NoNodeStarts it -> it.time();
+      case NotReady it -> it.time();
+      case NotBack it -> it.time();
+      case OfTest it -> it.time();
+    };
+  }
 
   /** Returns its kind among the {@code findings} of {@code verdict.json}, if it is listed there. */
   default Optional<Breach.Kind> listedAs() {
@@ -48,56 +62,31 @@ public sealed interface Failure extends Objection {
   }
 
   /** The checker of a workload has found an answer that no correct system gives. */
-  record WrongAnswer(Violation violation, boolean isLostWrite) implements Failure {
-    @Override
-    public long nanos() {
-      return violation.operations().stream().mapToLong(Operation::endNanos).max().orElseThrow();
-    }
-  }
+  record WrongAnswer(Violation violation, boolean isLostWrite) implements Failure {}
 
   /** The nodes have reported states that a rule of Raft forbids. */
-  record BrokenRule(Contradiction breach) implements Failure {
-    @Override
-    public long nanos() {
-      return breach.nanos();
-    }
-  }
+  record BrokenRule(Contradiction breach) implements Failure {}
 
   /** A node has broken the protocol, or has itself found that it differs from the others. */
-  record Breached(Breach breach) implements Failure {
-    @Override
-    public long nanos() {
-      return breach.time();
-    }
-  }
+  record Breached(Breach breach) implements Failure {}
 
   /** A node has logged a line that {@code fail_on_log} declares to mean a bug. */
-  record LoggedBug(BugLine bug) implements Failure {
-    @Override
-    public long nanos() {
-      return bug.time();
-    }
-  }
+  record LoggedBug(BugLine bug) implements Failure {}
 
   /** A node has ended and stayed down, perhaps just after a fault had restarted it. */
-  record Exited(Exit exit, boolean isAtStart) implements Failure {
-    @Override
-    public long nanos() {
-      return exit.time();
-    }
-  }
+  record Exited(Exit exit, boolean isAtStart) implements Failure {}
 
   /** The system acknowledges nothing, or only some kinds of request, without an active fault. */
-  record Stalled(long nanos, Recovery.Healed healed) implements Failure {}
+  record Stalled(long time, Recovery.Healed healed) implements Failure {}
 
   /** No node starts after a power loss, even at the second attempt. */
-  record NoNodeStarts(long nanos) implements Failure {}
+  record NoNodeStarts(long time) implements Failure {}
 
   /** A node was missing when the wait for a recovery ended. */
-  record NotReady(long nanos, MissingNode node, Optional<String> limit) implements Failure {}
+  record NotReady(long time, MissingNode node, Optional<String> limit) implements Failure {}
 
   /** All nodes answered when that wait ended, but the system had not recovered. */
-  record NotBack(long nanos, Recovery recovery, Optional<String> limit) implements Failure {}
+  record NotBack(long time, Recovery recovery, Optional<String> limit) implements Failure {}
 
   /**
    * One of the user's tests or assertions has failed.
@@ -106,7 +95,7 @@ public sealed interface Failure extends Objection {
    */
   record OfTest(
       Symptom.Kind way,
-      long nanos,
+      long time,
       Violation violation,
       Optional<String> quote,
       Optional<String> limit)

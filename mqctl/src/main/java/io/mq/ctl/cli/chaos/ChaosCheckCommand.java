@@ -13,6 +13,7 @@ import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Values;
@@ -22,11 +23,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -114,16 +117,12 @@ final class ChaosCheckCommand extends JudgingCommand {
     Optional<String> name =
         Optional.ofNullable(workload).map(each -> Workloads.named(each).nameInHistory());
     Map<String, String> options = options();
-    ExitCode worst = ExitCode.OK;
+    Set<ExitCode> verdicts = EnumSet.noneOf(ExitCode.class);
     Optional<ExitCode> refusal = Optional.empty();
     for (Path file : files) {
       try {
-        worst =
-            ChaosCommand.worse(
-                worst,
-                Files.isDirectory(file)
-                    ? checkRun(RunFolder.open(file))
-                    : check(file, name, options));
+        verdicts.add(
+            Files.isDirectory(file) ? checkRun(RunFolder.open(file)) : check(file, name, options));
       } catch (IOException | ClusterException e) {
         if (files.size() == 1 || Thread.currentThread().isInterrupted()) {
           throw e;
@@ -133,7 +132,8 @@ final class ChaosCheckCommand extends JudgingCommand {
         refusal = Optional.of(ErrorHandler.exitCode(e));
       }
     }
-    return worst == ExitCode.VIOLATION ? worst : refusal.orElse(worst);
+    ExitCode mild = verdicts.contains(ExitCode.UNDECIDED) ? ExitCode.UNDECIDED : ExitCode.OK;
+    return verdicts.contains(ExitCode.VIOLATION) ? ExitCode.VIOLATION : refusal.orElse(mild);
   }
 
   private ExitCode checkRun(RunFolder folder) throws IOException {
@@ -147,9 +147,10 @@ final class ChaosCheckCommand extends JudgingCommand {
     }
     long startNanos = System.nanoTime();
     RunResult result = RunResult.judge(folder);
-    print(result, printer()::item);
+    Finding finding = result.finding();
+    print(result, finding, printer()::item);
     Duration time = Duration.ofNanos(System.nanoTime() - startNanos);
-    junit.add(SeedRuns.asCase(folder.path().toString(), result, time));
+    junit.add(SeedRuns.asCase(folder.path().toString(), result, finding, time));
     return ExitCode.valueOf(result.verdict().status().name());
   }
 

@@ -5,8 +5,6 @@ import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
-import io.mq.ctl.cli.base.ExitCode;
-import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterSource;
 import io.mq.shared.config.ConfigException;
 import java.util.Optional;
@@ -31,14 +29,6 @@ import picocli.CommandLine.Command;
     })
 public final class ChaosCommand extends CommandGroup {
 
-  /** Returns the exit code for two results: a violation outweighs everything else. */
-  static ExitCode worse(ExitCode a, ExitCode b) {
-    if (a == ExitCode.VIOLATION || b == ExitCode.VIOLATION) {
-      return ExitCode.VIOLATION;
-    }
-    return a == ExitCode.OK ? b : a;
-  }
-
   /** Returns the command with its subcommands. */
   public static CommandLine create() {
     return group(
@@ -55,16 +45,12 @@ public final class ChaosCommand extends CommandGroup {
         new ChaosExportCommand());
   }
 
-  /** Reads a cluster file, if there is one. */
-  static Optional<ClusterFile> read(BaseCommand command, Optional<ClusterSource> file)
-      throws ConfigException {
-    return file.isEmpty() ? Optional.empty() : Optional.of(command.readCluster(file.get()));
-  }
-
   /** Reads a cluster file as the system of trials. */
   static Optional<Subject.FromFile> subject(BaseCommand command, Optional<ClusterSource> file)
       throws ConfigException {
-    return read(command, file).map(content -> new Subject.FromFile(file.orElseThrow(), content));
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Subject.FromFile(file.get(), command.readCluster(file.get())));
   }
 
   /** Returns a launcher for trials like this one, if the user consents to their faults. */

@@ -87,12 +87,11 @@ final class ChaosPointsCommand extends BaseCommand {
       note("Only the first " + Points.MAX_OF_KIND + " points of each kind are listed.");
     }
     RunVerdict verdict = list.run().verdict();
-    if (verdict.status() == Status.OK) {
-      return ExitCode.OK;
+    if (verdict.status() != Status.OK) {
+      warn(
+          "the list may be incomplete, because the run was %s: %s"
+              .formatted(verdict.status(), new VerdictText(verdict).reason()));
     }
-    warn(
-        "the list may be incomplete, because the run was %s: %s"
-            .formatted(verdict.status(), new VerdictText(verdict).reason()));
-    return verdict.status() == Status.VIOLATION ? ExitCode.VIOLATION : ExitCode.UNDECIDED;
+    return ExitCode.valueOf(verdict.status().name());
   }
 }

@@ -18,6 +18,7 @@ import io.mq.ctl.search.words.SearchLog;
 import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedFindings;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.config.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,9 +154,7 @@ final class ChaosSearchCommand extends BaseCommand {
 
   private ExitCode search() throws Exception {
     requireRange("--confirm", confirmations, 1, MAX_CONFIRMATIONS);
-    if (jobs != null) {
-      requireRange("--jobs", jobs, 1, MAX_JOBS);
-    }
+    Optional<Integer> clusters = DriverOptions.inRange("--jobs", jobs, 1, MAX_JOBS);
 
     AcceptedFindings accepted = accept.read("search");
     Choices choices = choices();
@@ -169,7 +168,7 @@ final class ChaosSearchCommand extends BaseCommand {
             DriverOptions.millis("--long", longOutage).orElse(Outage.LONG_MILLIS),
             choices.backWithinMillis.orElse(0L) + (hasOwnLimit ? 0 : EXTRA_PATIENCE_MILLIS),
             confirmations,
-            Optional.ofNullable(jobs),
+            clusters,
             isFresh,
             isDeep,
             failsFast,
@@ -199,12 +198,9 @@ final class ChaosSearchCommand extends BaseCommand {
     if (result.wasInterrupted()) {
       throw new InterruptedException();
     }
-    return switch (result.entries().getFirst().status()) {
-      case OK -> ExitCode.OK;
-      case VIOLATION -> ExitCode.VIOLATION;
-      case UNDECIDED ->
-          allowsUnfinished && result.isOnlyUnfinished() ? ExitCode.OK : ExitCode.UNDECIDED;
-    };
+    Status status = result.entries().getFirst().status();
+    boolean isAllowed = status == Status.UNDECIDED && allowsUnfinished && result.isOnlyUnfinished();
+    return isAllowed ? ExitCode.OK : ExitCode.valueOf(status.name());
   }
 
   private SearchLog log(LiveLine live) {

@@ -141,7 +141,8 @@ final class DriverOptions {
     return Optional.ofNullable(time).map(TimeSpan::millis);
   }
 
-  private static Optional<Integer> inRange(String option, Integer value, int min, int max) {
+  /** Returns the value of an option, which must be in a range if it is given. */
+  static Optional<Integer> inRange(String option, Integer value, int min, int max) {
     if (value != null) {
       BaseCommand.requireRange(option, value, min, max);
     }

@@ -14,10 +14,6 @@ import java.util.function.Consumer;
 abstract class JudgingCommand extends BaseCommand {
 
   /** Prints a verdict for people, or passes its fields to {@code records}. */
-  final void print(RunResult result, Consumer<Map<String, Object>> records) {
-    print(result, result.finding(), records);
-  }
-
   final void print(RunResult result, Finding finding, Consumer<Map<String, Object>> records) {
     RunVerdict verdict = result.verdict();
     String folder = result.folder().path().toString();

@@ -149,11 +149,7 @@ final class SeedRuns {
   }
 
   /** Returns a run as a test case for JUnit XML. */
-  static Case asCase(String name, RunResult result, Duration time) {
-    return asCase(name, result, result.finding(), time);
-  }
-
-  private static Case asCase(String name, RunResult result, Finding finding, Duration time) {
+  static Case asCase(String name, RunResult result, Finding finding, Duration time) {
     List<String> lines = finding.details();
     lines.add("report: " + result.folder().report());
     return new Case(name, Outcome.valueOf(finding.status().name()), finding.reason(), lines, time);

@@ -51,9 +51,9 @@ public final class SessionCommand extends BaseCommand {
   protected ExitCode run() throws Exception {
     requireSize(nodes, files.first());
     ClusterFile settings =
-        ChaosCommand.read(this, files.source())
-            .orElseGet(
-                () -> ClusterFile.ofSize(Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE)));
+        files.source().isPresent()
+            ? readCluster(files.source().get())
+            : ClusterFile.ofSize(Objects.requireNonNullElse(nodes, Clusters.DEFAULT_SIZE));
     settings = diskFaults ? settings.supervised() : settings;
     settings = clockFaults ? settings.withOwnClocks() : settings;
     try (ShutdownGuard _ = new ShutdownGuard()) {

@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.checker.txn.Level;
 import io.mq.ctl.checker.workload.Options;
 import io.mq.ctl.checker.workload.Topology;
-import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.support.ClusterException;
 import java.util.ArrayList;
@@ -101,50 +100,26 @@ final class WorkloadOptions {
     if (consistency != null) {
       level("--consistency", consistency);
     }
-    if (maxTxnLength != null) {
-      BaseCommand.requireRange("--max-txn-length", maxTxnLength, 1, MAX_TXN_LENGTH);
-    }
-    if (maxWritesPerKey != null) {
-      BaseCommand.requireRange("--max-writes-per-key", maxWritesPerKey, 1, Integer.MAX_VALUE);
-    }
+    DriverOptions.inRange("--max-txn-length", maxTxnLength, 1, MAX_TXN_LENGTH);
+    DriverOptions.inRange("--max-writes-per-key", maxWritesPerKey, 1, Integer.MAX_VALUE);
     if (latency != null && latency.millis() > MAX_LATENCY_MILLIS) {
       throw ClusterException.usage("--latency must be 1m or less; got " + latency + ".");
     }
     boolean isTxn = isOfTransactions(workload);
     String txn = "the workload txn-list-append or txn-rw-register";
+    boolean hasKeys = isTxn || workload.equals("kafka");
+    boolean isBank = workload.equals("bank");
+    boolean isSet = workload.equals("set-full");
+    boolean isBroadcast = isMaelstrom && workload.equals("broadcast");
+    String mean = latency == null ? null : latency.millis() + "ms";
     List<WorkloadPlan.Option> given = new ArrayList<>();
     add(given, Options.CONSISTENCY, consistency, isTxn, txn);
     add(given, Options.MAX_TXN_LENGTH, maxTxnLength, isTxn, txn);
-    add(
-        given,
-        Options.MAX_WRITES_PER_KEY,
-        maxWritesPerKey,
-        isTxn || workload.equals("kafka"),
-        txn + ", or kafka");
-    add(
-        given,
-        Options.NEGATIVE_BALANCES,
-        negativeBalances,
-        workload.equals("bank"),
-        "the workload bank");
-    add(
-        given,
-        Options.LINEARIZABLE,
-        linearizable,
-        workload.equals("set-full"),
-        "the workload set-full");
-    add(
-        given,
-        Options.TOPOLOGY,
-        topology,
-        isMaelstrom && workload.equals("broadcast"),
-        "--maelstrom and the workload broadcast");
-    add(
-        given,
-        Latency.MEAN,
-        latency == null ? null : latency.millis() + "ms",
-        isMaelstrom,
-        "--maelstrom");
+    add(given, Options.MAX_WRITES_PER_KEY, maxWritesPerKey, hasKeys, txn + ", or kafka");
+    add(given, Options.NEGATIVE_BALANCES, negativeBalances, isBank, "the workload bank");
+    add(given, Options.LINEARIZABLE, linearizable, isSet, "the workload set-full");
+    add(given, Options.TOPOLOGY, topology, isBroadcast, "--maelstrom and the workload broadcast");
+    add(given, Latency.MEAN, mean, isMaelstrom, "--maelstrom");
     add(given, Latency.DISTRIBUTION, distribution, latency != null, "--latency");
     return given;
   }

@@ -81,7 +81,9 @@ public final class Systems {
     Traits traits = traits(cluster.state().nodes().size(), kind, workload);
     return switch (kind) {
       case NodeKind.Mqnode _ ->
-          workload.equals(QueueWorkload.SQS) ? MqnodeSqs.open(cluster) : new Mqnode(cluster);
+          workload.equals(QueueWorkload.SQS)
+              ? MqnodeSqs.open(cluster, traits)
+              : new Mqnode(cluster, traits);
       case NodeKind.Rrmq other when other.program().isMqnode() -> new MqnodeQueues(cluster, traits);
       case NodeKind.Rrmq _ -> new RrmqProgram(cluster, traits);
       case NodeKind.WithClient other -> new AnySystem(cluster, other.system(), traits);

@@ -88,7 +88,7 @@ public record ChaosLauncher(Clusters clusters, Supplier<Cluster> selected) {
                 control.verdict(), control.folder().path().toString(), result.verdict().facts()));
         control.verdict().facts().evidence().all(LogEvents.CalmErrors.class).forEach(evidence::add);
       }
-      return Testbed.conclude(folder, folder.readVerdict().object("run").fields());
+      return Testbed.conclude(RunResult.judge(folder), folder.readVerdict().object("run").fields());
     } catch (ClusterException e) {
       log.accept("The run without faults failed: " + e.getMessage());
       return result;

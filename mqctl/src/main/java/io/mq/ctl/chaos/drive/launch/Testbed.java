@@ -120,7 +120,7 @@ public final class Testbed implements AutoCloseable {
     try {
       if (use.mayReset()
           && new DeadConnectionCheck(trial, site, folder, saved.verdict()).run(log)) {
-        return conclude(folder, arguments);
+        return conclude(RunResult.judge(folder), arguments);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // The violation is still worth reporting.
@@ -178,13 +178,8 @@ public final class Testbed implements AutoCloseable {
         .isPresent();
   }
 
-  /** Judges a folder, and writes the verdict and the report into it. */
-  static RunResult conclude(RunFolder folder, Map<String, Object> arguments) throws IOException {
-    return conclude(RunResult.judge(folder), arguments);
-  }
-
-  private static RunResult conclude(RunResult result, Map<String, Object> arguments)
-      throws IOException {
+  /** Writes the verdict and the report into the folder of a run. */
+  static RunResult conclude(RunResult result, Map<String, Object> arguments) throws IOException {
     RunResult saved = result.save(arguments);
     Report.write(saved.folder());
     return saved;

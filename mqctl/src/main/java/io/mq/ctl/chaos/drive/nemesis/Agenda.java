@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.drive.nemesis;
 
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 
 /** Says which faults of a schedule are next, by their {@link Cue}. Times are those of the run. */
 final class Agenda {
@@ -136,12 +136,10 @@ final class Agenda {
             .map(each -> each.victims)
             .orElse(List.of());
     boolean isSame = item.plan.nodes().equals(Cue.SAME);
-    String nodes =
-        all.stream()
-            .filter(node -> !same.isEmpty() && same.contains(node) == isSame)
-            .map(NodeId::toString)
-            .collect(Collectors.joining(" "));
-    return nodes.isEmpty() ? Optional.empty() : Optional.of(item.plan.on(nodes));
+    List<NodeId> nodes = all.stream().filter(node -> same.contains(node) == isSame).toList();
+    return same.isEmpty() || nodes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(item.plan.on(NodeNames.join(" ", nodes)));
   }
 
   /** Only with a cue, since a service may have such a name. */

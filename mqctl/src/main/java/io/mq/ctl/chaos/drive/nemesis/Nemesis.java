@@ -18,13 +18,13 @@ import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.cluster.trigger.Condition;
 import io.mq.ctl.os.point.Trap;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +71,11 @@ public final class Nemesis {
 
   private record Armed(Item item, AimedFault fault, long sinceMillis) {}
 
+  /**
+   * A fault that has been injected and not cleared yet.
+   *
+   * @param wereAllStarting whether its victims were all still starting
+   */
   private record Active(
       Item item,
       Optional<AimedFault> aimed,
@@ -79,14 +84,16 @@ public final class Nemesis {
       long endMillis,
       boolean isRetry,
       long beganNanos,
-      List<NodeId> behind) {
+      List<NodeId> behind,
+      boolean wereAllStarting) {
 
     PlannedFault plan() {
       return item.plan;
     }
 
     Active retriedAt(long millis) {
-      return new Active(item, aimed, injected, op, millis, true, beganNanos, behind);
+      return new Active(
+          item, aimed, injected, op, millis, true, beganNanos, behind, wereAllStarting);
     }
   }
 
@@ -112,9 +119,6 @@ public final class Nemesis {
 
   /** By their beginnings. Other threads read them. */
   private final Map<Long, Span> spans = new ConcurrentHashMap<>();
-
-  /** The numbers of the faults whose victims were all still starting. */
-  private final Set<Long> early = new HashSet<>();
 
   private long nextStatusMillis;
 
@@ -464,7 +468,7 @@ public final class Nemesis {
     try {
       Injected injected = injection.get();
       spans.put(beganNanos, new Span(plan.kind(), injected.victims(), beganNanos, Long.MAX_VALUE));
-      String nodes = names(injected.victims());
+      String nodes = NodeNames.join(" ", injected.victims());
       if (injected.victims().isEmpty()) {
         log.accept(plan.describe() + " had no effect");
         fail(item, beganNanos, "");
@@ -473,9 +477,7 @@ public final class Nemesis {
       String detail = injected.details().describe() + before(point);
       long op = recorder.beginFault(beganNanos, plan.name(), detail, nodes);
       evidence.add(new FaultInjected(beganNanos, injected.details(), point));
-      if (starting.containsAll(injected.victims())) {
-        early.add(op);
-      }
+      boolean isEarly = starting.containsAll(injected.victims());
       target.takeEscape().ifPresent(escape -> escapes.put(op, escape));
       log.accept(plan.name() + ": " + nodes + " " + detail);
       agenda.begun(item, injected.victims(), clock.millis());
@@ -492,7 +494,8 @@ public final class Nemesis {
       }
       // Counts from now: on a busy machine, injecting can take as long as the fault should last.
       long endMillis = clock.millis() + plan.forMillis();
-      active.add(new Active(item, aimed, injected, op, endMillis, false, beganNanos, behind));
+      active.add(
+          new Active(item, aimed, injected, op, endMillis, false, beganNanos, behind, isEarly));
     } catch (ClusterException e) {
       log.accept(plan.describe() + " failed: " + e.getMessage());
       fail(item, beganNanos, e.getMessage());
@@ -517,10 +520,10 @@ public final class Nemesis {
     if (ended.aimed().filter(fault -> !fault.wasExact()).isPresent()) {
       miss(ended.item(), false, "struck late, because mqctl did not get to run");
     }
-    String nodes = names(ended.injected().victims());
+    String nodes = NodeNames.join(" ", ended.injected().victims());
     target.takeEscape().ifPresent(escape -> escapes.putIfAbsent(ended.op(), escape));
     Optional<FaultEvidence> traffic = ended.injected().evidence().get();
-    boolean wasEarly = early.remove(ended.op()) && traffic.isEmpty();
+    boolean wasEarly = ended.wereAllStarting() && traffic.isEmpty();
     FaultOutcome result =
         new FaultOutcome(
             ended.beganNanos(),
@@ -552,9 +555,5 @@ public final class Nemesis {
 
   private static List<String> words(List<NodeId> nodes) {
     return nodes.stream().map(NodeId::toString).toList();
-  }
-
-  private static String names(List<NodeId> nodes) {
-    return String.join(" ", words(nodes));
   }
 }

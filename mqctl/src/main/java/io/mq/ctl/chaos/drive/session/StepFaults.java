@@ -16,6 +16,7 @@ import io.mq.ctl.cluster.fault.Link;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.os.point.Trap;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.Effect.Block;
@@ -35,7 +36,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * The faults that a test begins and ends one by one. A fault that hits no node, or that a node has
@@ -170,11 +170,7 @@ final class StepFaults {
     String resolved =
         NEEDS_LEADER
             .matcher(selectors)
-            .replaceAll(
-                word ->
-                    nodes.select(word.group()).stream()
-                        .map(NodeId::toString)
-                        .collect(Collectors.joining(" ")));
+            .replaceAll(word -> NodeNames.join(" ", nodes.select(word.group())));
     for (String field : settings.keySet()) {
       if (kind.setting(field).isEmpty()) {
         throw ClusterException.usage(

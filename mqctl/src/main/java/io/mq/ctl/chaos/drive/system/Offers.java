@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.drive.system;
 
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,16 +31,19 @@ public record Offers(Map<Need, String> lacking) {
 
   /** Returns these offers and some more. */
   public Offers with(Need... needs) {
-    Map<Need, String> fewer = new EnumMap<>(Need.class);
-    fewer.putAll(lacking);
+    Map<Need, String> fewer = new HashMap<>(lacking);
     List.of(needs).forEach(fewer::remove);
     return new Offers(fewer);
   }
 
+  /** Returns these offers, and some more if the cluster has them. */
+  public Offers withIf(boolean hasThem, Need... needs) {
+    return hasThem ? with(needs) : this;
+  }
+
   /** Returns these offers without some, which the cluster lacks for a reason of its own. */
   public Offers without(String reason, Need... needs) {
-    Map<Need, String> more = new EnumMap<>(Need.class);
-    more.putAll(lacking);
+    Map<Need, String> more = new HashMap<>(lacking);
     List.of(needs).forEach(need -> more.put(need, reason));
     return new Offers(more);
   }

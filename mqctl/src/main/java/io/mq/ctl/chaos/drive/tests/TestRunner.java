@@ -22,13 +22,12 @@ import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Runs single commands, and follows their assertions and those of the nodes. Thread-safe. */
 final class TestRunner implements AutoCloseable {
@@ -314,10 +312,8 @@ final class TestRunner implements AutoCloseable {
 
   /** Deletes the folder that was made for one run of a command. Does not follow links. */
   private static void delete(Path folder) {
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
+    try {
+      LocalFiles.deleteTree(folder);
     } catch (IOException | UncheckedIOException e) {
       // What another user of a container has left there goes with the cluster.
     }

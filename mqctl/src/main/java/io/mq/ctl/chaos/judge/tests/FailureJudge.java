@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.judge.tests;
 
+import io.mq.ctl.chaos.events.tests.CommandRun;
 import io.mq.ctl.chaos.events.tests.Outage;
 import io.mq.ctl.chaos.events.tests.TestCase;
 import io.mq.ctl.chaos.events.tests.TestCase.Status;
@@ -50,23 +51,18 @@ final class FailureJudge {
    * @param cases those that ran, in their order; a command without a report is one case
    * @param hasAllAnswers whether it has got the answers of a pass in spite of its losses
    */
-  FailureJudge(
-      List<TestCase> cases,
-      Traffic traffic,
-      List<Outage> outages,
-      long fromMillis,
-      long toMillis,
-      boolean hasAllAnswers) {
+  FailureJudge(CommandRun run, List<TestCase> cases, Traffic traffic, boolean hasAllAnswers) {
+    List<Outage> outages = run.outages();
     this.cases = cases;
     this.hasAllAnswers = hasAllAnswers;
     this.traffic = traffic;
-    this.whole = new Window(fromMillis, fromMillis, toMillis);
-    this.hasMetFault = outages.stream().anyMatch(outage -> outage.fromMillis() <= toMillis);
+    this.whole = new Window(run.fromMillis(), run.fromMillis(), run.toMillis());
+    this.hasMetFault = outages.stream().anyMatch(outage -> outage.fromMillis() <= run.toMillis());
     traffic.contacts().forEach(contact -> lossOf(contact, outages).ifPresent(losses::add));
     boolean isBlind = traffic.contacts().isEmpty() && traffic.view() == View.NONE;
     outages.stream()
-        .filter(outage -> isBlind && outage.cutsClients() && outage.overlaps(fromMillis, toMillis))
-        .forEach(outage -> losses.add(new Loss(outage.fromMillis(), toMillis, false)));
+        .filter(it -> isBlind && it.cutsClients() && it.overlaps(run.fromMillis(), run.toMillis()))
+        .forEach(outage -> losses.add(new Loss(outage.fromMillis(), run.toMillis(), false)));
     losses.sort(Comparator.comparingLong(Loss::toMillis));
     List<Loss> free = new ArrayList<>(losses);
     for (int i = cases.size() - 1; i >= 0; i--) {

@@ -75,9 +75,7 @@ final class FailureSigns {
                         it.route() != 0
                             || (it.lastAnswerMillis() == 0
                                 && (!it.isLost() || baseline.speaksHttp(it.node()))));
-    connections =
-        new FailureJudge(
-            cases, traffic, outages, run.fromMillis(), run.toMillis(), hasAllAnswers());
+    connections = new FailureJudge(run, cases, traffic, hasAllAnswers());
   }
 
   /** Returns true if the command has got the answers of a pass, so that no loss has cost it one. */

@@ -110,38 +110,28 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   /** Returns the traits of a cluster that runs another program. */
   public static Traits traitsOf(int nodes, OtherProgram program) {
-    Offers offers = Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK);
-    if (program.isSandboxed()) {
-      offers = offers.with(Need.PACKETS, Need.SANDBOX);
-    }
-    if (program.isSandboxed() && !program.usesAddresses()) {
-      offers = offers.with(Need.NAMES);
-    }
-    if (program.keepsData()) {
-      offers = offers.with(Need.DATA);
-    }
+    List<Container> containers = program.description().get(Fields.CONTAINERS);
+    Offers offers =
+        Offers.of(Need.PROCESSES, Need.PAUSE, Need.NETWORK)
+            .withIf(program.isSandboxed(), Need.PACKETS, Need.SANDBOX)
+            .withIf(program.isSandboxed() && !program.usesAddresses(), Need.NAMES)
+            .withIf(program.keepsData(), Need.DATA)
+            .withIf(program.hasOwnClocks(), Need.CLOCKS)
+            .withIf(program.keepsData() && program.disks().isSupervised(), Need.DISKS)
+            .withIf(
+                program.keepsData() && program.disks().damage().isPresent(),
+                Need.DAMAGE,
+                Need.FILES)
+            .withIf(!containers.isEmpty(), Need.CONTAINERS);
     Optional<String> noNetworkFaults = program.system().flatMap(OtherSystem::noNetworkFaults);
     if (noNetworkFaults.isPresent()) {
       offers = offers.without(noNetworkFaults.get(), Need.NETWORK);
-    }
-    if (program.hasOwnClocks()) {
-      offers = offers.with(Need.CLOCKS);
-    }
-    if (program.keepsData() && program.disks().isSupervised()) {
-      offers = offers.with(Need.DISKS);
-    }
-    if (program.keepsData() && program.disks().damage().isPresent()) {
-      offers = offers.with(Need.DAMAGE, Need.FILES);
     }
     if (program.keepsData() && program.description().find(Fields.MEMBERS).isPresent()) {
       offers =
           Minority.of(nodes) > 0
               ? offers.with(Need.WIPE, Need.MEMBERS)
               : offers.without("it needs at least three nodes", Need.WIPE, Need.MEMBERS);
-    }
-    List<Container> containers = program.description().get(Fields.CONTAINERS);
-    if (!containers.isEmpty()) {
-      offers = offers.with(Need.CONTAINERS);
     }
     Optional<String> noDiskFaults = Container.diskRefusal(containers);
     if (noDiskFaults.isPresent()) {

@@ -113,11 +113,7 @@ final class MaelstromNetwork implements AutoCloseable {
   }
 
   private void deliver(String from, NodeId to, Map<String, Object> body, long delayMillis) {
-    Map<String, Object> message = new LinkedHashMap<>();
-    message.put("src", from);
-    message.put("dest", to.toString());
-    message.put("body", body);
-    String line = Json.write(message);
+    String line = Json.write(Json.object("src", from, "dest", to.toString(), "body", body));
     recorder.record(line, false, delayMillis);
     after(delayMillis, () -> receiver.deliver(from, to, line));
   }

@@ -38,9 +38,9 @@ public class Mqnode extends MqnodeQueues implements Admin {
   private final boolean allowsFaults;
 
   /** Opens a running cluster. */
-  public Mqnode(Cluster cluster) {
-    super(cluster, traits(cluster.state().nodes().size()));
-    members = new MqnodeMembers(cluster, clients::setNodes);
+  public Mqnode(Cluster cluster, Traits traits) {
+    super(cluster, traits);
+    members = new MqnodeMembers(cluster, this::setNodes);
     allowsFaults =
         cluster.state().attachment().isEmpty()
             || cluster.state().nodes().stream().noneMatch(cluster.admin()::refusesFaults);
@@ -54,16 +54,12 @@ public class Mqnode extends MqnodeQueues implements Admin {
     return new Traits(nodes, offers, true, Selectable.OF_MQNODE, 1);
   }
 
-  @Override
-  public Traits traits() {
-    return possible(OFFERS);
-  }
-
   /** Leaves out what the host or the nodes of this cluster rule out. */
-  final Traits possible(Offers all) {
+  @Override
+  public final Traits traits() {
     Host host = cluster().host();
     String noProcesses = "mqctl cannot do that to the processes of this cluster";
-    Offers offers = all;
+    Offers offers = super.traits().offers();
     if (!host.can(Ability.PROCESSES)) {
       offers = offers.without(noProcesses, Need.PROCESSES);
     }

@@ -8,7 +8,6 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -224,9 +223,9 @@ final class MqnodeMembers implements Members {
             .filter(member -> member.suffrage().equals("voter"))
             .map(AdminState.Member::node)
             .toList();
-    List<String> unexpected = new ArrayList<>(voters);
-    unexpected.removeAll(expected);
-    return voters.size() == initialSize && expected.size() == initialSize && unexpected.isEmpty()
+    return voters.size() == initialSize
+            && expected.size() == initialSize
+            && expected.containsAll(voters)
         ? Optional.empty()
         : Optional.of(
             "the voters are "

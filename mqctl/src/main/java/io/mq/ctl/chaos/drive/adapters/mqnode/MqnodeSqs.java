@@ -31,8 +31,8 @@ public final class MqnodeSqs extends Mqnode {
 
   private final List<String> command;
 
-  private MqnodeSqs(Cluster cluster, List<String> command) {
-    super(cluster);
+  private MqnodeSqs(Cluster cluster, Traits traits, List<String> command) {
+    super(cluster, traits);
     this.command = command;
   }
 
@@ -41,7 +41,7 @@ public final class MqnodeSqs extends Mqnode {
    *
    * @throws ClusterException if boto3 is not installed
    */
-  public static MqnodeSqs open(Cluster cluster) {
+  public static MqnodeSqs open(Cluster cluster, Traits traits) {
     try (InputStream script =
         MqnodeSqs.class.getResourceAsStream("/io/mq/ctl/chaos/adapters/client.py")) {
       String text = new String(script.readAllBytes(), StandardCharsets.UTF_8);
@@ -54,7 +54,7 @@ public final class MqnodeSqs extends Mqnode {
             "cannot start a client with boto3, the AWS SDK for Python: %s. To install it, run pip install boto3."
                 .formatted(e.getMessage()));
       }
-      return new MqnodeSqs(cluster, command);
+      return new MqnodeSqs(cluster, traits, command);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -74,11 +74,6 @@ public final class MqnodeSqs extends Mqnode {
 
   public static Traits traits(int nodes) {
     return traits(nodes, SQS_OFFERS);
-  }
-
-  @Override
-  public Traits traits() {
-    return possible(SQS_OFFERS);
   }
 
   private static List<SidecarConfig.Node> address(Cluster cluster) {

@@ -11,7 +11,7 @@ import io.mq.shared.wire.ErrorCode;
 import java.util.Optional;
 
 /** A client of mqnode that retries, and follows the leader. */
-record QueueClient(MqClient client, MqSession session, boolean onlyPeeks, QueueClients all)
+record QueueClient(MqClient client, MqSession session, boolean onlyPeeks, MqnodeQueues all)
     implements Client {
 
   @Override
