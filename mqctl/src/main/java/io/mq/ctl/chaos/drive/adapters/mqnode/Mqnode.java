@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** A cluster of mqnode, which injects faults into itself and can change its members. */
-public class Mqnode extends MqnodeQueues implements Admin {
+public sealed class Mqnode extends MqnodeQueues implements Admin permits MqnodeSqs {
 
   private static final long TRANSFER_MILLIS = 5_000;
 

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * that is all, and it has the faults of any program; otherwise it is a {@link Mqnode}. Several
  * threads may connect and close clients at a time.
  */
-public class MqnodeQueues extends ClusterSystem {
+public sealed class MqnodeQueues extends ClusterSystem permits Mqnode {
 
   private static final int DELETE_TIMEOUT_MILLIS = 10_000;
 
