@@ -180,7 +180,7 @@ final class Node {
             log);
     connections.serveForwarded(
         clientApi.server(), config.timing().electionMaxMillis(), this::silentMillis);
-    monitor.start(clientApi, ports.metrics(), log);
+    monitor.start(clientApi.limits(), ports.metrics(), log);
     absence.started();
     tls.ifPresent(files -> files.watch(parts.tlsPoll()));
     users.directory().ifPresent(UserDirectory::start);
@@ -210,7 +210,7 @@ final class Node {
   private HttpServer servePeers(Options options, Ports ports, AddressBook book, Absence absence) {
     AdminApi admin =
         new AdminApi(
-            nodeInfo(options, memory.queueBytes(), directory.data().opened().lost()),
+            nodeInfo(options),
             book,
             loop,
             connections,
@@ -292,22 +292,18 @@ final class Node {
       Optional<ListeningPort> metrics,
       Optional<NodeTls> tls) {}
 
-  private static Ports secure(
-      ListeningPort clients,
-      ListeningPort peers,
-      Optional<ListeningPort> metrics,
-      Options options,
-      Consumer<String> log)
+  private static Optional<NodeTls> secure(
+      ListeningPort clients, ListeningPort peers, Options options, Consumer<String> log)
       throws IOException {
     if (options.tls().isEmpty()) {
-      return new Ports(clients, peers, metrics, Optional.empty());
+      return Optional.empty();
     }
     NodeConfig config = options.config();
     boolean hasPeers = options.joins() || config.addresses().size() > 1;
     NodeTls tls = new NodeTls(options.tls().get(), config.selfAddress().peerUrl(), hasPeers, log);
     clients.secure(tls, tls.mode() == TlsSettings.Mode.MUTUAL);
     peers.secure(tls, false); // Administrators have a token, and peers are checked when they link.
-    return new Ports(clients, peers, metrics, Optional.of(tls));
+    return Optional.of(tls);
   }
 
   /**
@@ -327,7 +323,7 @@ final class Node {
       clients = ListeningPort.bind(config.listenIp(), address.port());
       peers = ListeningPort.bind(config.listenIp(), address.internalPort());
       metrics = NodeMonitor.bind(options);
-      Ports ports = secure(clients, peers, metrics, options, log);
+      Ports ports = new Ports(clients, peers, metrics, secure(clients, peers, options, log));
       if (options.secrets().cluster().isEmpty()) {
         log.accept("started without a cluster secret: accepts peers from loopback addresses only");
       }
@@ -517,15 +513,15 @@ final class Node {
     failure.complete("thread " + thread.getName() + " failed: " + e);
   }
 
-  private AdminApi.NodeInfo nodeInfo(Options options, long maxQueueBytes, Optional<String> lost) {
+  private AdminApi.NodeInfo nodeInfo(Options options) {
     return new AdminApi.NodeInfo(
         options.config().self(),
         options.config().clusterId(),
         ProcessHandle.current().pid(),
         Instant.now(),
         options.data().toAbsolutePath().toString(),
-        maxQueueBytes,
-        lost,
+        memory.queueBytes(),
+        directory.data().opened().lost(),
         options.allowFaults(),
         users.directory(),
         options.isOpen(),

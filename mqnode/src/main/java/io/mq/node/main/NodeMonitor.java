@@ -2,7 +2,6 @@ package io.mq.node.main;
 
 import io.mq.node.replica.ReplicaEvent;
 import io.mq.node.replica.identity.DataDirectory;
-import io.mq.node.server.api.ClientApi;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Limits;
 import io.mq.node.server.http.ListeningPort;
@@ -110,9 +109,8 @@ final class NodeMonitor implements AutoCloseable {
   }
 
   /** Starts to watch the client port, and to serve the monitor's own port if there is one. */
-  void start(ClientApi clients, Optional<ListeningPort> ownPort, Consumer<String> log) {
-    transferBytes = clients::transferBytes;
-    Limits limits = clients.limits();
+  void start(Limits limits, Optional<ListeningPort> ownPort, Consumer<String> log) {
+    transferBytes = limits.transfers()::usedBytes;
     connections =
         () -> new Resources.Connections(limits.openConnections(), limits.maxConnections());
     Set<String> hostNames = options.config().hostNames();

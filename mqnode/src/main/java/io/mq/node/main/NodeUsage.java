@@ -4,7 +4,6 @@ import io.mq.node.server.tls.TlsSettings;
 import io.mq.node.server.tls.TlsSettings.Mode;
 import io.mq.shared.wire.Version;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
@@ -159,12 +158,7 @@ final class NodeUsage {
     boolean isOptional = given.hasMatchedOption(TLS_OPTIONAL);
     boolean isMutual = given.hasMatchedOption(TLS_MUTUAL);
     List<String> files = List.of(TLS_CERT, TLS_KEY, TLS_CA);
-    List<String> missing = new ArrayList<>();
-    for (String name : files) {
-      if (!given.hasMatchedOption(name)) {
-        missing.add(name);
-      }
-    }
+    List<String> missing = files.stream().filter(name -> !given.hasMatchedOption(name)).toList();
     if (missing.equals(files) && !isOptional && !isMutual) {
       return Optional.empty();
     }

@@ -146,7 +146,10 @@ public final class AdminApi {
   /** Returns the routes. */
   public List<Route> routes() {
     return List.of(
-        route(GET, "/admin/state", request -> respond(200, Json.fields(state.get(request::urlOf)))),
+        route(
+            GET,
+            "/admin/state",
+            request -> HttpResponse.json(200, Json.fields(state.get(request::urlOf)))),
         route(GET, "/admin/log", this::log),
         route(GET, "/admin/events", events::handle),
         route(GET, "/admin/backup", this::backUp),
@@ -195,7 +198,7 @@ public final class AdminApi {
     if (message != null) {
       body.put("found", excerpt.puts(message));
     }
-    return respond(200, body);
+    return HttpResponse.json(200, body);
   }
 
   private static long number(HttpRequest request, String name, long max) throws ApiException {
@@ -209,13 +212,13 @@ public final class AdminApi {
   /** Takes a snapshot and compacts the log. Responds when the snapshot is durable. */
   private HttpResponse takeSnapshot(HttpRequest request) throws ApiException {
     LogIndex index = await(replica.takeSnapshot(), SNAPSHOT_TIMEOUT_MILLIS);
-    return respond(200, Map.of("index", index.value()));
+    return HttpResponse.json(200, Map.of("index", index.value()));
   }
 
   /** Lets this node vote in the first election. The order ends with the process. */
   private HttpResponse init(HttpRequest request) throws ApiException, JsonException {
     var _ = json(request, List.of());
-    return respond(202, Map.of("node", await(founding.found(), TIMEOUT_MILLIS)));
+    return HttpResponse.json(202, Map.of("node", await(founding.found(), TIMEOUT_MILLIS)));
   }
 
   /** Reloads the file of users without waiting for the next poll. */
@@ -226,7 +229,7 @@ public final class AdminApi {
                 () ->
                     new ApiException(ErrorCode.NOT_FOUND, "this node was started without --users"));
     directory.reload();
-    return respond(200, Json.fields(StateView.users(directory)));
+    return HttpResponse.json(200, Json.fields(StateView.users(directory)));
   }
 
   /** Responds when the change is committed. Repeating a change has no effect. */
@@ -234,7 +237,7 @@ public final class AdminApi {
     MemberChange change = memberChange(json(request, List.of("add", "promote", "remove", "move")));
     var configuration = await(replica.changeMembers(change), TIMEOUT_MILLIS);
     List<?> members = StateView.members(configuration).stream().map(Json::fields).toList();
-    return respond(200, Map.of("members", members));
+    return HttpResponse.json(200, Map.of("members", members));
   }
 
   private static MemberChange memberChange(JsonObject json) throws ApiException, JsonException {
@@ -296,7 +299,7 @@ public final class AdminApi {
     Optional<NodeId> target =
         json.has("target") ? Optional.of(node(json.text("target"))) : Optional.empty();
     NodeId started = await(replica.transfer(target), TIMEOUT_MILLIS);
-    return respond(202, Map.of("target", started));
+    return HttpResponse.json(202, Map.of("target", started));
   }
 
   /**
@@ -316,7 +319,7 @@ public final class AdminApi {
                 var _ = replica.startElection(); // The response was sent before.
               });
     }
-    return respond(202, Map.of("afterMillis", afterMillis));
+    return HttpResponse.json(202, Map.of("afterMillis", afterMillis));
   }
 
   /** Ends the process without a response. Data that was not synced is lost. */
@@ -329,7 +332,7 @@ public final class AdminApi {
   /** Called before the process is suspended, because a suspended one would accept connections. */
   private HttpResponse preparePause(HttpRequest request) {
     leaveSharedPort.run();
-    return respond(200, Map.of());
+    return HttpResponse.json(200, Map.of());
   }
 
   /** Sends a backup. Its messages stay on the disk meanwhile, so only one runs at a time. */
@@ -413,10 +416,6 @@ public final class AdminApi {
 
   private static HttpResponse respond(List<FaultView> faults) {
     return HttpResponse.json(200, FaultJson.answer(faults));
-  }
-
-  private static HttpResponse respond(int status, Map<String, Object> json) {
-    return HttpResponse.json(status, Json.write(json));
   }
 
   private <T> T await(CompletableFuture<AdminOutcome<T>> pending, long timeoutMillis)

@@ -43,7 +43,7 @@ final class EventStream {
     String accept = request.header("Accept");
     if (accept == null || !accept.contains("text/event-stream")) {
       List<?> recorded = recorded(after, 0).stream().map(Json::fields).toList();
-      return HttpResponse.json(200, Json.write(Map.of("events", recorded)));
+      return HttpResponse.json(200, Map.of("events", recorded));
     }
     boolean withCheckpoints = Boolean.parseBoolean(request.queryParam("checkpoints"));
     if (!readers.tryAcquire()) {

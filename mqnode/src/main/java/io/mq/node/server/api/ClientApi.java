@@ -32,7 +32,7 @@ public final class ClientApi implements AutoCloseable {
   /**
    * Starts the server.
    *
-   * @param hostNames see {@link HttpServer#start}
+   * @param hostNames see {@link HttpServer#HttpServer}
    * @param maxTransferBytes memory for all request bodies and responses together
    * @param clientUrls returns the client URL of a member, if known
    * @param others returns the routes of other APIs
@@ -69,7 +69,7 @@ public final class ClientApi implements AutoCloseable {
     routes.addAll(others.routes(client, polling, users));
     this.routes = List.copyOf(routes);
     this.server =
-        HttpServer.start("client", port, hostNames, users, routes, portLimits, observer, log);
+        new HttpServer("client", port, hostNames, users, routes, portLimits, observer, log);
   }
 
   /**
@@ -116,11 +116,6 @@ public final class ClientApi implements AutoCloseable {
   /** Returns the limits of the port. */
   public Limits limits() {
     return portLimits;
-  }
-
-  /** Returns the memory used by request bodies and responses. */
-  public long transferBytes() {
-    return portLimits.transfers().usedBytes();
   }
 
   /** Rejects new requests and waits for those in flight. Returns false on timeout. */

@@ -31,7 +31,7 @@ public final class LongPolling {
   private static final Answer NO_ANSWER =
       new Answer.Failed(ErrorCode.OUTCOME_UNKNOWN, Optional.empty());
 
-  private static final Answer EMPTY = new Answer.Done(new Result.Refused(Refusal.QUEUE_EMPTY));
+  static final Answer EMPTY = new Answer.Done(new Result.Refused(Refusal.QUEUE_EMPTY));
 
   /** How many responses may be ahead of the selector, for each responder. */
   private static final int AHEAD = 4;

@@ -29,17 +29,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The RRMQ API. */
-final class RrmqRoutes implements Route.Api {
+record RrmqRoutes(ReplicaClient replica, int maxBodyBytes) implements Route.Api {
 
   private static final String SUCCESS = "{\"success\":true}";
-
-  private final ReplicaClient replica;
-  private final int maxBytes;
-
-  RrmqRoutes(ReplicaClient replica, int maxBodyBytes) {
-    this.replica = replica;
-    this.maxBytes = maxBodyBytes;
-  }
 
   List<Route> routes() {
     Access manage = new Access.OnTopic(Right.MANAGE, RrmqRoutes::topicInBody);
@@ -60,7 +52,7 @@ final class RrmqRoutes implements Route.Api {
       Route.Admission admission,
       Route.Serving serving,
       Route.Handler handler) {
-    return new Route(method, path, this, maxBytes, admission, serving, handler, access);
+    return new Route(method, path, this, maxBodyBytes, admission, serving, handler, access);
   }
 
   @Override

@@ -40,9 +40,6 @@ final class Subscriptions {
   private static final byte[] DATA = "data: ".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] END = "\n\n".getBytes(StandardCharsets.US_ASCII);
 
-  private static final Answer EMPTY =
-      new Answer.Done(new Result.Refused(Result.Refusal.QUEUE_EMPTY));
-
   private final ReplicaPort replica;
   private final ReplicaClient client;
   private final Set<Subscriber> subscribers = ConcurrentHashMap.newKeySet();
@@ -134,7 +131,7 @@ final class Subscriptions {
     private synchronized void disconnect() {
       disconnected = true;
       notifyAll();
-      next.complete(EMPTY); // Takes no more messages.
+      next.complete(LongPolling.EMPTY); // Takes no more messages.
     }
 
     synchronized void settled(Command.TopicCommand command, Result.ReceiptsChecked checked) {
@@ -169,13 +166,13 @@ final class Subscriptions {
           replica.execute(
               command, ReplicaClient.memory(request), step.millis(), new CompletableFuture<>());
       if (disconnected) {
-        next.complete(EMPTY);
+        next.complete(LongPolling.EMPTY);
       }
       Answer answer = next.join();
       if (answer instanceof Answer.Done(Result.Messages(List<Delivered> messages), _)) {
         expect(messages);
         send(out, messages);
-      } else if (answer.equals(EMPTY)) {
+      } else if (answer.equals(LongPolling.EMPTY)) {
         send(out, List.of());
       } else {
         return false;

@@ -266,16 +266,12 @@ record V1Routes(
         PutOptions.areIn(put)
             ? request.onThread(() -> checked(put)).thenCompose(it -> replica.startPut(request, it))
             : replica.startPut(request, put);
-    return appended.thenApply(V1Routes::appended);
+    return appended.thenApply(done -> HttpResponse.json(201, Responses.fields(done)));
   }
 
   private Command checked(Command put) throws ApiException {
     new PutOptions(replica).check(put);
     return put;
-  }
-
-  private static HttpResponse appended(Result.Appended appended) {
-    return HttpResponse.json(201, Json.write(Responses.fields(appended)));
   }
 
   private CompletableFuture<HttpResponse> purge(HttpRequest request) throws ApiException {
@@ -390,7 +386,7 @@ record V1Routes(
         .thenApply(
             checked -> {
               settle(subscriptions, command, checked);
-              return HttpResponse.json(200, Json.write(Responses.fields(checked)));
+              return HttpResponse.json(200, Responses.fields(checked));
             });
   }
 
@@ -405,6 +401,6 @@ record V1Routes(
   }
 
   private static HttpResponse json(int status, Object... namesAndValues) {
-    return HttpResponse.json(status, Json.write(Json.object(namesAndValues)));
+    return HttpResponse.json(status, Json.object(namesAndValues));
   }
 }

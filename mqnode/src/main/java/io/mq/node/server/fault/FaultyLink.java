@@ -133,15 +133,11 @@ final class FaultyLink {
     delayed.add(new Delayed(dueNanos, lastNumber, message, delaying));
     delayedBytes += message.remaining();
     delayedCount = delayed.size();
-    timers.after(dueNanos - now, this::release);
+    timers.after(dueNanos - now, this::releaseDue);
   }
 
   /** Delivers the messages that are due. */
-  synchronized void release() {
-    releaseDue();
-  }
-
-  private void releaseDue() {
+  private synchronized void releaseDue() {
     long now = timers.nanoTime();
     while (!delayed.isEmpty() && delayed.peek().dueNanos() - now <= 0) {
       deliver(delayed.remove());

@@ -99,9 +99,8 @@ public final class ForwardedRequests extends TunnelEnd {
   }
 
   private final class Forwarded implements Transport {
-    private final Packet.Request head;
-    private final String[] target;
-    private final long beginNanos = System.nanoTime();
+    private final Packet.Request packet;
+    private final Head head;
     private final HttpFields.Mutable responseHeaders = HttpFields.build();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
@@ -115,57 +114,41 @@ public final class ForwardedRequests extends TunnelEnd {
     private Callback blocked;
 
     Forwarded(Packet.Request request) {
-      head = request.withoutBody();
+      packet = request.withoutBody();
       body = request.body();
-      target = request.target().split("\\?", 2);
+      String[] target = request.target().split("\\?", 2);
+      String query = target.length > 1 ? target[1] : null;
+      head =
+          new Head(
+              request.method(),
+              target[0],
+              query,
+              request.headers(),
+              request.isSecure(),
+              System.nanoTime());
     }
 
     @Override
-    public String method() {
-      return head.method();
-    }
-
-    @Override
-    public String path() {
-      return target[0];
-    }
-
-    @Override
-    public String query() {
-      return target.length > 1 ? target[1] : null;
-    }
-
-    @Override
-    public HttpFields headers() {
-      return head.headers();
+    public Head head() {
+      return head;
     }
 
     /** Forgets the body, for which a request that waits has no memory. */
     @Override
     public Content.Source body() {
       ByteBuffer whole = ByteBuffer.wrap(body);
-      body = head.body();
+      body = packet.body();
       return Content.Source.from(whole);
     }
 
     @Override
-    public boolean isSecure() {
-      return head.isSecure();
-    }
-
-    @Override
     public String serverName() {
-      return head.serverName();
+      return packet.serverName();
     }
 
     @Override
     public String clientAddress() {
-      return head.clientAddress();
-    }
-
-    @Override
-    public long beginNanos() {
-      return beginNanos;
+      return packet.clientAddress();
     }
 
     @Override
@@ -175,7 +158,7 @@ public final class ForwardedRequests extends TunnelEnd {
 
     @Override
     public boolean tryWait() {
-      return head.mayWait();
+      return packet.mayWait();
     }
 
     @Override
@@ -220,7 +203,7 @@ public final class ForwardedRequests extends TunnelEnd {
       HttpFields headers = isCommitted ? HttpFields.EMPTY : responseHeaders;
       isCommitted = true;
       send(
-          new Packet.Piece(head.id(), status, headers, isLast, BufferUtil.toArray(bytes)),
+          new Packet.Piece(packet.id(), status, headers, isLast, BufferUtil.toArray(bytes)),
           isLast ? written::succeeded : () -> awaitClient(written));
     }
 
@@ -241,7 +224,7 @@ public final class ForwardedRequests extends TunnelEnd {
 
     private void resume() {
       Callback written;
-      boolean isOpen = requests.containsKey(head.id());
+      boolean isOpen = requests.containsKey(packet.id());
       synchronized (this) {
         if (blocked == null || (isOpen && ahead >= Packet.WINDOW)) {
           return;
@@ -258,8 +241,8 @@ public final class ForwardedRequests extends TunnelEnd {
 
     @Override
     public void disconnect() {
-      if (requests.remove(head.id()) != null) {
-        send(new Packet.Abort(head.id()));
+      if (requests.remove(packet.id()) != null) {
+        send(new Packet.Abort(packet.id()));
         left.complete(null);
         resume();
       }
@@ -270,7 +253,7 @@ public final class ForwardedRequests extends TunnelEnd {
       if (failure != null) {
         disconnect();
       }
-      requests.remove(head.id());
+      requests.remove(packet.id());
     }
   }
 }

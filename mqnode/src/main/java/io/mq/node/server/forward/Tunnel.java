@@ -102,16 +102,16 @@ final class Tunnel extends TunnelEnd {
 
     CompletableFuture<Reply> start(Map<String, String> more, boolean waits) {
       Transport from = request.transport();
-      HttpFields.Mutable headers = HttpFields.build(from.headers());
+      HttpFields.Mutable headers = HttpFields.build(from.head().headers());
       request.forwardingHeaders().forEach(headers::put);
       more.forEach(headers::put);
       Packet packet =
           new Packet.Request(
               id,
-              from.method(),
+              request.method(),
               request.target(),
               headers,
-              from.isSecure(),
+              request.isSecure(),
               String.valueOf(from.serverName()),
               from.clientAddress(),
               waits && request.tryWait(),

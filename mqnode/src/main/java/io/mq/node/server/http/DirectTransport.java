@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.HttpURI;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -38,33 +39,20 @@ final class DirectTransport implements Transport {
   }
 
   @Override
-  public String method() {
-    return request.getMethod();
-  }
-
-  @Override
-  public String path() {
-    return request.getHttpURI().getPath();
-  }
-
-  @Override
-  public String query() {
-    return request.getHttpURI().getQuery();
-  }
-
-  @Override
-  public HttpFields headers() {
-    return request.getHeaders();
+  public Head head() {
+    HttpURI uri = request.getHttpURI();
+    return new Head(
+        request.getMethod(),
+        uri.getPath(),
+        uri.getQuery(),
+        request.getHeaders(),
+        request.getConnectionMetaData().isSecure(),
+        request.getBeginNanoTime());
   }
 
   @Override
   public Content.Source body() {
     return request;
-  }
-
-  @Override
-  public boolean isSecure() {
-    return request.getConnectionMetaData().isSecure();
   }
 
   @Override
@@ -76,11 +64,6 @@ final class DirectTransport implements Transport {
   public String clientAddress() {
     // A connection that was reset at once has no address.
     return String.valueOf(Request.getRemoteAddr(request));
-  }
-
-  @Override
-  public long beginNanos() {
-    return request.getBeginNanoTime();
   }
 
   @Override
@@ -151,7 +134,7 @@ final class DirectTransport implements Transport {
   }
 
   private boolean hasWholeBody() {
-    if (!isSecure()) {
+    if (!request.getConnectionMetaData().isSecure()) {
       return request.consumeAvailable();
     }
     RefusedBody rest = new RefusedBody(request);

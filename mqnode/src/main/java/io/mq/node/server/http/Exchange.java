@@ -1,14 +1,9 @@
 package io.mq.node.server.http;
 
 import io.mq.node.server.auth.Authenticator;
-import io.mq.node.server.auth.DeniedException;
-import io.mq.shared.json.JsonException;
-import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -21,8 +16,6 @@ import org.eclipse.jetty.http.HttpStatus;
  * before.
  */
 final class Exchange {
-
-  private static final byte[] EMPTY = {};
 
   /** What all requests of a port share. */
   record Port(
@@ -38,29 +31,18 @@ final class Exchange {
   private final Route route;
   private final Transport transport;
   private final HttpRequest request;
-  private final Permit permit;
-  private final Transfer transfer;
-  private byte[] body = EMPTY;
-  private int inFlight;
-  private boolean reportsOperations;
-  private CompletableFuture<Void> watch;
-  private FairQueue.Ticket bodyTicket;
-  private FairQueue.Ticket threadTicket;
-  private Runnable whenEnded = () -> {};
 
   Exchange(Port port, RouteTable.Match match, Transport transport) {
     this.port = port;
     this.route = match.route();
     this.transport = transport;
-    this.request = new HttpRequest(this, transport, match);
-    this.permit = new Permit(port.users(), route.access(), request);
-    this.transfer = port.limits().transfers().begin(transport::disconnect);
+    this.request = new HttpRequest(port, transport, match);
   }
 
   void start() {
     try {
       if (port.limits().memory().isExhausted() && !(route.access() instanceof Access.Probe)) {
-        throw noMemory();
+        throw HttpRequest.noMemory();
       }
       if (port.users().isOpen() && !route.api().needsCredentials()) {
         CrossSiteGuard.check(request, port.hostNames());
@@ -70,7 +52,7 @@ final class Exchange {
       if (mayChangeByGet()) {
         CrossSiteGuard.checkChangingGet(request);
       }
-      permit.checkHeaders();
+      request.permit().checkHeaders();
       route.api().authenticate(request);
     } catch (RuntimeException e) {
       respond(null, e);
@@ -80,7 +62,8 @@ final class Exchange {
       handle();
     } else {
       var _ =
-          RequestBody.read(transport.body(), route.maxBodyBytes(), transfer).handle(this::received);
+          RequestBody.read(transport.body(), route.maxBodyBytes(), request.memory())
+              .handle(this::received);
     }
   }
 
@@ -103,7 +86,7 @@ final class Exchange {
       return respond(
           null, port.limits().inFlight().isStopping() ? InFlightLimit.stopped() : failure);
     }
-    body = bytes;
+    request.setBody(bytes);
     if (bytes.length <= Limits.SMALL_BODY_BYTES) {
       handle();
     } else {
@@ -114,16 +97,15 @@ final class Exchange {
 
   /** Comes after the upload, so that a slow client does not use up the turns of others. */
   private void handleInTurn() {
+    CompletableFuture<Void> admitted;
     try {
-      int sizeClass = Integer.highestOneBit(body.length);
-      bodyTicket = port.limits().largeBodies().enter(client(), sizeClass, body.length);
+      admitted = request.awaitTurnOfBody();
     } catch (ApiException e) {
       respond(null, e);
       return;
     }
-    CompletableFuture<Void> admitted = bodyTicket.admitted();
     // This may be the selector's thread, and parsing a long body would delay all connections.
-    if (body.length <= Transfer.STEP_BYTES && admitted.state() == Future.State.SUCCESS) {
+    if (request.body().length <= Transfer.STEP_BYTES && admitted.state() == Future.State.SUCCESS) {
       handle();
     } else {
       var _ =
@@ -133,39 +115,16 @@ final class Exchange {
     }
   }
 
-  /** Returns what tells the clients of a {@link FairQueue} apart. */
-  private Object client() {
-    return List.of(transport.clientAddress(), permit.userName());
-  }
-
-  CompletableFuture<Void> awaitTurn(Object kind) throws ApiException {
-    if (threadTicket == null) {
-      threadTicket = port.limits().threads().enter(client(), kind, 1);
-    }
-    return threadTicket.admitted();
-  }
-
-  void endTurn() {
-    if (bodyTicket != null) {
-      bodyTicket.release();
-      bodyTicket = null;
-    }
-    if (threadTicket != null) {
-      threadTicket.release();
-      threadTicket = null;
-    }
-  }
-
   private void handle() {
     CompletableFuture<HttpResponse> response;
     try {
       // The body of a request without a route is not read, so its signature cannot be verified.
       if (!RouteTable.isStandIn(route) || transport.body().getLength() <= 0) {
-        permit.checkAll();
+        request.permit().checkAll();
       }
       // Only now, so that slow uploads do not keep other clients out.
       if (route.admission() == Route.Admission.COUNTED) {
-        enterFlight();
+        request.admitOneMore();
       }
       response = route.handler().handle(request);
     } catch (IOException | RuntimeException | Error e) {
@@ -175,51 +134,36 @@ final class Exchange {
   }
 
   private Void respond(HttpResponse response, Throwable failure) {
-    leaveFlight();
-    endTurn();
+    request.leaveFlight();
+    request.endTurn();
     try {
-      send(failure == null ? response : route.api().error(request, explain(cause(failure))));
+      send(
+          failure == null ? response : route.api().error(request, request.explain(cause(failure))));
     } catch (RuntimeException | Error e) {
-      end(e);
+      request.end(e);
     }
     return null;
   }
 
   /** To its handler, a wait that lost its permit looks as if the client had disconnected. */
   private Throwable cause(Throwable failure) {
-    return permit.revocation().map(Throwable.class::cast).orElse(failure);
-  }
-
-  ApiException explain(Throwable failure) {
-    return switch (failure) {
-      case ApiException e -> e;
-      case CompletionException e when e.getCause() != null -> explain(e.getCause());
-      case DeniedException e -> ApiException.denied(e);
-      case JsonException e -> ApiException.badRequest(e.getMessage());
-      default -> {
-        port.log()
-            .accept(
-                "internal error in " + request.method() + " " + request.path() + ": " + failure);
-        yield new ApiException(ErrorCode.INTERNAL, "internal error; see the log of this node");
-      }
-    };
+    return request.permit().revocation().map(Throwable.class::cast).orElse(failure);
   }
 
   private void send(HttpResponse response) {
-    body = EMPTY;
-    if (!reportsOperations && !response.isRelayed() && transport.isCounted(response.errorCode())) {
-      report(route, response.errorCode());
-    }
-    response.headers().forEach(this::setResponseHeader);
+    request.setBody(HttpRequest.EMPTY);
+    request.report(response);
+    Transfer transfer = request.memory();
+    response.headers().forEach(request::setResponseHeader);
     transport.respond(response.status());
     ResponseStream stream = new ResponseStream(transport, transfer);
     switch (response.body()) {
       case HttpResponse.Bytes _ when response.status() == HttpStatus.SWITCHING_PROTOCOLS_101 ->
-          end(null); // Javalin sends this response.
+          request.end(null); // Javalin sends this response.
       case HttpResponse.Bytes(byte[] bytes) -> {
         transfer.hold(bytes.length);
         transport.stopWatching();
-        stream.sendWhole(bytes, this::end);
+        stream.sendWhole(bytes, request::end);
       }
       case HttpResponse.Stream(long memoryBytes, HttpResponse.Writer writer) -> {
         transfer.hold(memoryBytes);
@@ -228,122 +172,20 @@ final class Exchange {
     }
   }
 
-  void reportOperation(Route own, String errorCode) {
-    reportsOperations = true;
-    report(own == null ? route : own, errorCode);
-  }
-
-  private void report(Route served, String errorCode) {
-    if (!RouteTable.isStandIn(served)) {
-      port.observer().responded(served, watch != null, System.nanoTime() - transport.beginNanos());
-    }
-    if (errorCode != null) {
-      port.observer().failed(errorCode);
-    }
-  }
-
   private void write(HttpResponse.Writer writer, ResponseStream stream) {
     try {
       writer.writeTo(stream);
       transport.stopWatching();
-      stream.finish(this::end);
+      stream.finish(request::end);
     } catch (IOException | RuntimeException | Error e) {
       if (stream.isBroken()) {
-        end(e);
+        request.end(e);
       } else if (transport.isCommitted()) {
-        var _ = explain(e); // Logs it. Only the broken connection can tell the client.
-        end(e);
+        var _ = request.explain(e); // Logs it. Only the broken connection can tell the client.
+        request.end(e);
       } else {
         respond(null, e);
       }
     }
-  }
-
-  private void end(Throwable failure) {
-    transfer.close();
-    whenEnded.run();
-    transport.end(failure);
-  }
-
-  void enterFlight() throws ApiException {
-    port.limits().inFlight().acquire();
-    inFlight++;
-  }
-
-  private void leaveFlight() {
-    for (; inFlight > 0; inFlight--) {
-      port.limits().inFlight().release();
-    }
-  }
-
-  private static ApiException noMemory() {
-    return ApiException.throttled(
-        "the connections of this node have used up their share of its heap; use fewer, send"
-            + " shorter headers, or raise its heap");
-  }
-
-  ApiException noRoomToWait() {
-    if (!port.limits().memory().hasRoomToWait()) {
-      return noMemory();
-    }
-    return ApiException.throttled(
-        "this node has reached its limit of "
-            + port.limits().maxConnections()
-            + " connections; use fewer, or raise its limit of open files or its heap");
-  }
-
-  CompletableFuture<Void> startWaiting() {
-    endTurn();
-    leaveFlight();
-    body = body.length <= HttpRequest.KEPT_BODY_BYTES ? body : EMPTY;
-    transfer.releaseAll();
-    return watchForDisconnect();
-  }
-
-  CompletableFuture<Void> watchForDisconnect() {
-    if (watch == null) {
-      CompletableFuture<Void> ended = transport.watch();
-      watch = ended;
-      permit.watch(() -> ended.complete(null));
-    }
-    return watch;
-  }
-
-  boolean isAbandoned() {
-    return watch != null && watch.isDone();
-  }
-
-  boolean hasClientLeft() {
-    return request.header(Transport.CLIENT_LEFT) != null
-        || (watch == null ? transport.hasClientLeft() : watch.isDone());
-  }
-
-  void whenEnded(Runnable task) {
-    Runnable earlier = whenEnded;
-    whenEnded =
-        () -> {
-          earlier.run();
-          task.run();
-        };
-  }
-
-  void setResponseHeader(String name, String value) {
-    transport.responseHeaders().put(name, value);
-  }
-
-  byte[] body() {
-    return body;
-  }
-
-  Permit permit() {
-    return permit;
-  }
-
-  Transfer transfer() {
-    return transfer;
-  }
-
-  Port port() {
-    return port;
   }
 }

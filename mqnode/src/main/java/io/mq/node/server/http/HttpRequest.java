@@ -5,6 +5,8 @@ import io.mq.node.server.auth.Caller;
 import io.mq.node.server.auth.DeniedException;
 import io.mq.node.server.auth.ReceivedRequest;
 import io.mq.node.server.tls.Certificates;
+import io.mq.shared.json.JsonException;
+import io.mq.shared.wire.ErrorCode;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
@@ -15,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -23,10 +26,12 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.HostPort;
 
 /**
- * A request as its handler sees it. Valid until the response is sent, and used by one thread at a
- * time.
+ * A request as its handler sees it, with its share of the limits of the port. Valid until the
+ * response is sent, and used by one thread at a time.
  */
 public final class HttpRequest implements ReceivedRequest {
+
+  static final byte[] EMPTY = {};
 
   private static final Pattern WILDCARD_HOST =
       Pattern.compile("(?<=//)(0\\.0\\.0\\.0|\\[[0:]+])(?=:)");
@@ -38,22 +43,35 @@ public final class HttpRequest implements ReceivedRequest {
    */
   public static final int KEPT_BODY_BYTES = 1 << 10;
 
-  private final Exchange exchange;
+  private final Exchange.Port port;
   private final Transport transport;
+  private final Transport.Head head;
   private final RouteTable.Match match;
+  private final Permit permit;
+  private final Transfer transfer;
+  private byte[] body = EMPTY;
+  private int inFlight;
+  private boolean reportsOperations;
+  private CompletableFuture<Void> watch;
+  private FairQueue.Ticket bodyTicket;
+  private FairQueue.Ticket threadTicket;
+  private Runnable whenEnded = () -> {};
   private Map<String, Optional<String>> queryFields;
   private List<String> queryNames;
   private long waitedMillis;
 
-  HttpRequest(Exchange exchange, Transport transport, RouteTable.Match match) {
-    this.exchange = exchange;
+  HttpRequest(Exchange.Port port, Transport transport, RouteTable.Match match) {
+    this.port = port;
     this.transport = transport;
+    this.head = transport.head();
     this.match = match;
+    this.permit = new Permit(port.users(), match.route().access(), this);
+    this.transfer = port.limits().transfers().begin(transport::disconnect);
   }
 
   @Override
   public String method() {
-    return transport.method();
+    return head.method();
   }
 
   /** Returns the URL at which the client has called this port, perhaps through a proxy. */
@@ -63,7 +81,7 @@ public final class HttpRequest implements ReceivedRequest {
 
   /** Returns true if the connection uses TLS. */
   public boolean isSecure() {
-    return transport.isSecure();
+    return head.isSecure();
   }
 
   /**
@@ -96,12 +114,12 @@ public final class HttpRequest implements ReceivedRequest {
 
   @Override
   public String path() {
-    return transport.path();
+    return head.path();
   }
 
   @Override
   public String query() {
-    return transport.query();
+    return head.query();
   }
 
   /** Returns the path with the query string, to repeat the request at another node. */
@@ -156,18 +174,26 @@ public final class HttpRequest implements ReceivedRequest {
 
   @Override
   public String header(String name) {
-    return transport.headers().get(name);
+    return head.headers().get(name);
   }
 
   /** Returns the body. It is empty before the handler is called. A wait may drop it. */
   @Override
   public byte[] body() {
-    return exchange.body();
+    return body;
+  }
+
+  void setBody(byte[] bytes) {
+    body = bytes;
+  }
+
+  Permit permit() {
+    return permit;
   }
 
   /** Returns who sent the request. Its route's {@link Access} has been checked. */
   public Caller caller() {
-    return exchange.permit().caller();
+    return permit.caller();
   }
 
   /**
@@ -175,7 +201,7 @@ public final class HttpRequest implements ReceivedRequest {
    * whenever the users change.
    */
   public void require(Access.Check check) throws DeniedException {
-    exchange.permit().require(check);
+    permit.require(check);
   }
 
   /**
@@ -183,8 +209,8 @@ public final class HttpRequest implements ReceivedRequest {
    * left, besides the request's own.
    */
   public Map<String, String> forwardingHeaders() {
-    Map<String, String> headers = exchange.permit().forwardingHeaders();
-    if (exchange.hasClientLeft()) {
+    Map<String, String> headers = permit.forwardingHeaders();
+    if (hasClientLeft()) {
       headers = new LinkedHashMap<>(headers);
       headers.put(Transport.CLIENT_LEFT, "true");
     }
@@ -208,21 +234,38 @@ public final class HttpRequest implements ReceivedRequest {
 
   /** Sets a header that the response gets even if it is an error. */
   public void setResponseHeader(String name, String value) {
-    exchange.setResponseHeader(name, value);
+    transport.responseHeaders().put(name, value);
   }
 
   /**
-   * Counts another operation of this request as in flight, until the response is ready.
+   * Counts an operation of this request as in flight, until the response is ready. The first one is
+   * counted before the handler is called.
    *
    * @throws ApiException BUSY or STOPPING if it is not admitted
    */
   public void admitOneMore() throws ApiException {
-    exchange.enterFlight();
+    port.limits().inFlight().acquire();
+    inFlight++;
+  }
+
+  void leaveFlight() {
+    for (; inFlight > 0; inFlight--) {
+      port.limits().inFlight().release();
+    }
   }
 
   /** Returns the error with which this request would end if its handler threw {@code failure}. */
-  public ApiException explain(Exception failure) {
-    return exchange.explain(failure);
+  public ApiException explain(Throwable failure) {
+    return switch (failure) {
+      case ApiException e -> e;
+      case CompletionException e when e.getCause() != null -> explain(e.getCause());
+      case DeniedException e -> ApiException.denied(e);
+      case JsonException e -> ApiException.badRequest(e.getMessage());
+      default -> {
+        port.log().accept("internal error in " + method() + " " + path() + ": " + failure);
+        yield new ApiException(ErrorCode.INTERNAL, "internal error; see the log of this node");
+      }
+    };
   }
 
   /**
@@ -232,30 +275,47 @@ public final class HttpRequest implements ReceivedRequest {
    * @param failure null if it succeeded
    */
   public void reportOperation(Route route, ApiException failure) {
-    exchange.reportOperation(route, failure == null ? null : ErrorResponses.codeOf(failure).name());
+    reportsOperations = true;
+    report(
+        route == null ? match.route() : route,
+        failure == null ? null : ErrorResponses.codeOf(failure).name());
+  }
+
+  /** Reports the response to the metrics, unless it is counted elsewhere. */
+  void report(HttpResponse response) {
+    if (!reportsOperations && !response.isRelayed() && transport.isCounted(response.errorCode())) {
+      report(match.route(), response.errorCode());
+    }
+  }
+
+  private void report(Route served, String errorCode) {
+    if (!RouteTable.isStandIn(served)) {
+      port.observer().responded(served, watch != null, System.nanoTime() - head.beginNanos());
+    }
+    if (errorCode != null) {
+      port.observer().failed(errorCode);
+    }
   }
 
   /** Returns the memory of this request, in which to reserve that of the response. */
   public Transfer memory() {
-    return exchange.transfer();
+    return transfer;
   }
 
   /** Returns the cheapest executor to complete a response on. Its tasks must not block. */
   public Executor selector() {
-    return exchange.port().selector();
+    return port.selector();
   }
 
   /** Returns the executor for tasks that may block. */
   public Executor threads() {
-    return exchange.port().threads();
+    return port.threads();
   }
 
   /** Runs a task that may block on a virtual thread. */
   public <T> CompletableFuture<T> onThread(Callable<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    exchange
-        .port()
-        .threads()
+    port.threads()
         .execute(
             () -> {
               try {
@@ -276,17 +336,39 @@ public final class HttpRequest implements ReceivedRequest {
    */
   public <T> CompletableFuture<T> inTurn(Object kind, Supplier<CompletableFuture<T>> task)
       throws ApiException {
+    if (threadTicket == null) {
+      threadTicket = port.limits().threads().enter(client(), kind, 1);
+    }
     // The response ends the turn on the selector's thread. The threads can thus not outrun the
     // selector, and take the processors that it needs for all other clients.
-    return exchange
-        .awaitTurn(kind)
+    return threadTicket
+        .admitted()
         .thenCompose(_ -> task.get())
         .whenCompleteAsync((_, _) -> {}, selector());
   }
 
+  /** Completes at the turn of a large body, which lasts as long as that of {@link #inTurn}. */
+  CompletableFuture<Void> awaitTurnOfBody() throws ApiException {
+    int sizeClass = Integer.highestOneBit(body.length);
+    bodyTicket = port.limits().largeBodies().enter(client(), sizeClass, body.length);
+    return bodyTicket.admitted();
+  }
+
+  /** Returns what tells the clients of a {@link FairQueue} apart. */
+  private Object client() {
+    return List.of(transport.clientAddress(), permit.userName());
+  }
+
   /** Gives up the turn before a wait that keeps the request's body. */
   public void endTurn() {
-    exchange.endTurn();
+    if (bodyTicket != null) {
+      bodyTicket.release();
+      bodyTicket = null;
+    }
+    if (threadTicket != null) {
+      threadTicket.release();
+      threadTicket = null;
+    }
   }
 
   /**
@@ -297,9 +379,21 @@ public final class HttpRequest implements ReceivedRequest {
     return transport.tryWait();
   }
 
+  static ApiException noMemory() {
+    return ApiException.throttled(
+        "the connections of this node have used up their share of its heap; use fewer, send"
+            + " shorter headers, or raise its heap");
+  }
+
   /** Returns the refusal of a request that would have to wait, but may not. */
   public ApiException noRoomToWait() {
-    return exchange.noRoomToWait();
+    if (!port.limits().memory().hasRoomToWait()) {
+      return noMemory();
+    }
+    return ApiException.throttled(
+        "this node has reached its limit of "
+            + port.limits().maxConnections()
+            + " connections; use fewer, or raise its limit of open files or its heap");
   }
 
   /**
@@ -310,22 +404,43 @@ public final class HttpRequest implements ReceivedRequest {
    *     block
    */
   public CompletableFuture<Void> startWaiting() {
-    return exchange.startWaiting();
+    endTurn();
+    leaveFlight();
+    body = body.length <= KEPT_BODY_BYTES ? body : EMPTY;
+    transfer.releaseAll();
+    return watchForDisconnect();
   }
 
   /** Like {@link #startWaiting}, but the request keeps its body and may be repeated. */
   public CompletableFuture<Void> watchForDisconnect() {
-    return exchange.watchForDisconnect();
+    if (watch == null) {
+      CompletableFuture<Void> ended = transport.watch();
+      watch = ended;
+      permit.watch(() -> ended.complete(null));
+    }
+    return watch;
   }
 
   /** Runs a task when the response has been sent or has failed. The task must not block. */
   public void whenEnded(Runnable task) {
-    exchange.whenEnded(task);
+    Runnable earlier = whenEnded;
+    whenEnded =
+        () -> {
+          earlier.run();
+          task.run();
+        };
+  }
+
+  /** Gives back the memory, and runs the tasks of {@link #whenEnded}. */
+  void end(Throwable failure) {
+    transfer.close();
+    whenEnded.run();
+    transport.end(failure);
   }
 
   /** Returns true if the client of a request that waits has left, or has lost its rights. */
   public boolean isAbandoned() {
-    return exchange.isAbandoned();
+    return watch != null && watch.isDone();
   }
 
   /**
@@ -333,11 +448,16 @@ public final class HttpRequest implements ReceivedRequest {
    * would otherwise reach no one.
    */
   public void requireClient() throws ApiException {
-    if (exchange.hasClientLeft()) {
+    if (hasClientLeft()) {
       throw ApiException.badRequest(
           "the client has closed its side of the connection, so the request had no effect; keep"
               + " the connection open until the response has arrived");
     }
+  }
+
+  private boolean hasClientLeft() {
+    return header(Transport.CLIENT_LEFT) != null
+        || (watch == null ? transport.hasClientLeft() : watch.isDone());
   }
 
   /** Returns the request as it has arrived, to pass it on. */

@@ -1,5 +1,6 @@
 package io.mq.node.server.http;
 
+import io.mq.shared.json.Json;
 import io.mq.shared.wire.Headers;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,38 +35,33 @@ public final class HttpResponse {
   private final int status;
   private final Map<String, String> headers = new LinkedHashMap<>();
   private final Body body;
+  private final boolean isRelayed;
   private String errorCode;
-  private boolean isRelayed;
 
-  private HttpResponse(int status, Body body) {
+  private HttpResponse(int status, Body body, boolean isRelayed) {
     this.status = status;
     this.body = body;
+    this.isRelayed = isRelayed;
   }
 
   /** Returns a response without a body. */
   public static HttpResponse empty(int status) {
-    return new HttpResponse(status, new Bytes(new byte[0]));
+    return new HttpResponse(status, new Bytes(new byte[0]), false);
   }
 
   /** Returns a response with a body of known length. */
   public static HttpResponse of(int status, String contentType, byte[] body) {
-    return new HttpResponse(status, new Bytes(body)).header("Content-Type", contentType);
+    return new HttpResponse(status, new Bytes(body), false).header("Content-Type", contentType);
   }
 
   /** Returns the response of another node, without its headers. */
   public static HttpResponse relayed(int status, byte[] body) {
-    return relayed(status, new Bytes(body));
+    return new HttpResponse(status, new Bytes(body), true);
   }
 
   /** Like {@link #relayed(int, byte[])}, for a body that is still arriving. */
   public static HttpResponse relayed(int status, long memoryBytes, Writer writer) {
-    return relayed(status, new Stream(memoryBytes, writer));
-  }
-
-  private static HttpResponse relayed(int status, Body body) {
-    HttpResponse response = new HttpResponse(status, body);
-    response.isRelayed = true;
-    return response;
+    return new HttpResponse(status, new Stream(memoryBytes, writer), true);
   }
 
   /** Returns true if another node has made this response, and has counted it in its metrics. */
@@ -78,13 +74,18 @@ public final class HttpResponse {
     return of(status, "application/json", json.getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Returns a response with a JSON object. */
+  public static HttpResponse json(int status, Map<String, Object> fields) {
+    return json(status, Json.write(fields));
+  }
+
   /**
    * Returns a response with the status 200 and a body of any length.
    *
    * @param memoryBytes that the writer holds until the body is sent
    */
   public static HttpResponse stream(String contentType, long memoryBytes, Writer writer) {
-    return new HttpResponse(200, new Stream(memoryBytes, writer))
+    return new HttpResponse(200, new Stream(memoryBytes, writer), false)
         .header("Content-Type", contentType);
   }
 

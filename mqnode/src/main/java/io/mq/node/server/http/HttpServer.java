@@ -34,23 +34,10 @@ public final class HttpServer implements AutoCloseable {
   private static final int POOL_STEP_BYTES = 4 << 10;
 
   private final Javalin javalin;
-  private final RequestThreads virtualThreads;
+  private final RequestThreads virtualThreads = new RequestThreads();
   private final ListeningPort port;
   private final RouteTable table;
   private final Exchange.Port shared;
-
-  private HttpServer(
-      Javalin javalin,
-      RequestThreads virtualThreads,
-      ListeningPort port,
-      RouteTable table,
-      Exchange.Port shared) {
-    this.table = table;
-    this.shared = shared;
-    this.javalin = javalin;
-    this.virtualThreads = virtualThreads;
-    this.port = port;
-  }
 
   /** Starts a server without users, whose APIs decide alone who may call them. */
   public static HttpServer start(
@@ -60,7 +47,7 @@ public final class HttpServer implements AutoCloseable {
       List<Route> routes,
       Limits limits,
       Consumer<String> log) {
-    return start(
+    return new HttpServer(
         name, port, hostNames, Authenticator.OPEN, routes, limits, RequestObserver.NONE, log);
   }
 
@@ -73,7 +60,7 @@ public final class HttpServer implements AutoCloseable {
    * @param routes all routes of the port
    * @param log gets internal errors
    */
-  public static HttpServer start(
+  public HttpServer(
       String name,
       ListeningPort port,
       Set<String> hostNames,
@@ -82,14 +69,14 @@ public final class HttpServer implements AutoCloseable {
       Limits limits,
       RequestObserver observer,
       Consumer<String> log) {
-    RequestThreads virtualThreads = new RequestThreads();
+    this.port = port;
     ServerThreads threads = new ServerThreads(name, virtualThreads);
-    RouteTable table = new RouteTable(routes);
-    Exchange.Port shared =
+    this.table = new RouteTable(routes);
+    this.shared =
         new Exchange.Port(
             hostNames, users, limits, virtualThreads, threads::onSelector, observer, log);
     boolean requiresTls = port.tls().filter(PortTls::isRequired).isPresent();
-    Javalin javalin =
+    this.javalin =
         Javalin.create(
             config -> {
               configure(config, threads);
@@ -109,7 +96,6 @@ public final class HttpServer implements AutoCloseable {
     limits.connections().start(server);
     threads.useSelectorOf((ServerConnector) server.getConnectors()[0]);
     port.tls().ifPresent(tls -> tls.node().afterGrace(() -> tls.closeUntrusted(server)));
-    return new HttpServer(javalin, virtualThreads, port, table, shared);
   }
 
   private static void configure(JavalinConfig config, ServerThreads threads) {
@@ -188,7 +174,8 @@ public final class HttpServer implements AutoCloseable {
 
   /** Serves a request that another node has received. Does not block. */
   public void serve(Transport forwarded) {
-    new Exchange(shared, table.match(forwarded.method(), forwarded.path()), forwarded).start();
+    Transport.Head head = forwarded.head();
+    new Exchange(shared, table.match(head.method(), head.path()), forwarded).start();
   }
 
   /** See {@link HttpRequest#selector}. */

@@ -6,8 +6,17 @@ import java.util.function.IntSupplier;
 /**
  * The limits that all routes of a port share. Each port has its own, so that clients cannot lock
  * out operators and peers.
+ *
+ * @param inFlight limits the requests that wait for the replica
+ * @param transfers the memory for request bodies and responses
  */
-public final class Limits {
+public record Limits(
+    InFlightLimit inFlight,
+    TransferBudget transfers,
+    ConnectionLimit connections,
+    ConnectionMemory memory,
+    FairQueue largeBodies,
+    FairQueue threads) {
 
   /** A body up to this size never waits for its turn. */
   static final int SMALL_BODY_BYTES = 4 << 10;
@@ -33,26 +42,20 @@ public final class Limits {
 
   private static final long PEER_CONNECTIONS_BYTES = Runtime.getRuntime().maxMemory() / 24;
 
-  private final InFlightLimit inFlight;
-  private final TransferBudget transfers;
-  private final ConnectionLimit connections;
-  private final ConnectionMemory memory;
-  private final FairQueue largeBodies;
-  private final FairQueue threads;
-
   Limits(
       int maxInFlight,
       long transferBytes,
       ConnectionLimit connections,
       long connectionBytes,
       int maxQueued) {
-    this.inFlight = new InFlightLimit(maxInFlight);
-    this.transfers = new TransferBudget(transferBytes);
-    this.connections = connections;
-    this.memory = new ConnectionMemory(connectionBytes, connections::endPoints);
-    this.largeBodies = new FairQueue(LARGE_BODIES_BYTES, maxQueued, MAX_WAIT);
-    int maxThreads = Math.max(MIN_THREADS, maxInFlight / IN_FLIGHT_PER_THREAD);
-    this.threads = new FairQueue(maxThreads, maxQueued, MAX_WAIT);
+    this(
+        new InFlightLimit(maxInFlight),
+        new TransferBudget(transferBytes),
+        connections,
+        new ConnectionMemory(connectionBytes, connections::endPoints),
+        new FairQueue(LARGE_BODIES_BYTES, maxQueued, MAX_WAIT),
+        new FairQueue(
+            Math.max(MIN_THREADS, maxInFlight / IN_FLIGHT_PER_THREAD), maxQueued, MAX_WAIT));
   }
 
   /**
@@ -85,16 +88,6 @@ public final class Limits {
     return new Limits(1024, 4 << 20, connections, PEER_CONNECTIONS_BYTES, 1024);
   }
 
-  /** Returns the limit on the requests that wait for the replica. */
-  public InFlightLimit inFlight() {
-    return inFlight;
-  }
-
-  /** Returns the memory for request bodies and responses. */
-  public TransferBudget transfers() {
-    return transfers;
-  }
-
   /** Returns the number of open connections. */
   public int openConnections() {
     return connections.open();
@@ -103,21 +96,5 @@ public final class Limits {
   /** Returns how many connections may stay open. */
   public int maxConnections() {
     return connections.maxLasting();
-  }
-
-  ConnectionLimit connections() {
-    return connections;
-  }
-
-  ConnectionMemory memory() {
-    return memory;
-  }
-
-  FairQueue largeBodies() {
-    return largeBodies;
-  }
-
-  FairQueue threads() {
-    return threads;
   }
 }

@@ -15,26 +15,28 @@ public interface Transport extends Content.Sink {
   /** The header by which a follower tells the leader that the client of a request has left. */
   String CLIENT_LEFT = "Mq-Client-Left";
 
-  String method();
+  /**
+   * What is known of a request before its body.
+   *
+   * @param query null if the URL has none
+   * @param isSecure true if the client uses TLS
+   */
+  record Head(
+      String method,
+      String path,
+      String query,
+      HttpFields headers,
+      boolean isSecure,
+      long beginNanos) {}
 
-  String path();
-
-  /** Returns the query string, or null if the URL has none. */
-  String query();
-
-  HttpFields headers();
+  Head head();
 
   Content.Source body();
-
-  /** Returns true if the client uses TLS. */
-  boolean isSecure();
 
   /** Returns the host that the client has called. */
   String serverName();
 
   String clientAddress();
-
-  long beginNanos();
 
   /** Returns the request if it has a connection of its own. */
   Optional<Request> direct();

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -21,19 +22,12 @@ final class BodyReader {
   private final KeptEntries entries;
   private final ExecutorService thread;
   private final Executor delayed;
-  private volatile Thread.UncaughtExceptionHandler onThreadDeath;
   private volatile boolean isClosed;
 
   /** Creates the reader. */
-  BodyReader(String name, KeptEntries entries) {
+  BodyReader(ThreadFactory threads, KeptEntries entries) {
     this.entries = entries;
-    this.thread =
-        Executors.newSingleThreadExecutor(
-            job -> {
-              Thread created = Thread.ofPlatform().name(name + "-bodies").unstarted(job);
-              created.setUncaughtExceptionHandler(onThreadDeath);
-              return created;
-            });
+    this.thread = Executors.newSingleThreadExecutor(threads);
     this.delayed =
         CompletableFuture.delayedExecutor(
             SnapshotFiles.REREAD_MILLIS, TimeUnit.MILLISECONDS, thread);
@@ -42,10 +36,6 @@ final class BodyReader {
   /** Starts the thread now, because the host may refuse one later. */
   void start() {
     thread.execute(() -> {});
-  }
-
-  void onThreadDeath(Thread.UncaughtExceptionHandler handler) {
-    onThreadDeath = handler;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.mq.node.storage.disk.DiskFullException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -52,7 +53,7 @@ final class LogWriter implements AutoCloseable {
    * @param onFailure receives the first failure, on the writer's thread, which then stops
    */
   LogWriter(
-      String name,
+      ThreadFactory threads,
       WriteAheadLog log,
       LongConsumer onForced,
       LongConsumer onPersisted,
@@ -62,16 +63,12 @@ final class LogWriter implements AutoCloseable {
     this.onPersisted = onPersisted;
     this.onFailure = onFailure;
     this.diskCheckedNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(1);
-    this.thread = Thread.ofPlatform().name(name + "-writer").unstarted(this::run);
+    this.thread = threads.newThread(this::run);
   }
 
   /** Returns whether the disk recently had space for new messages. Thread-safe. */
   boolean hasRoom() {
     return hasRoom;
-  }
-
-  void onThreadDeath(Thread.UncaughtExceptionHandler handler) {
-    thread.setUncaughtExceptionHandler(handler);
   }
 
   /** Returns how many bytes of log files a snapshot could free; 0 while the disk has space. */

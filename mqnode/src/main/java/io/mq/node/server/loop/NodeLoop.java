@@ -46,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -108,6 +109,8 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
   private volatile Instant batchTime = Instant.now();
   private volatile boolean accepting = true;
   private volatile boolean running = true;
+  private volatile Thread.UncaughtExceptionHandler onThreadDeath =
+      Thread.currentThread().getThreadGroup();
 
   /**
    * Creates the event loop without starting its threads.
@@ -135,7 +138,8 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
     this.store = opened.snapshots();
     this.observer = observer;
     this.onDiskFailure = onDiskFailure;
-    this.writer = new LogWriter(self.toString(), log, onForced, this::onPersisted, onDiskFailure);
+    this.writer =
+        new LogWriter(threads(self + "-writer"), log, onForced, this::onPersisted, onDiskFailure);
     this.replica =
         new Replica(
             self,
@@ -157,18 +161,20 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
             currentLinks,
             event -> postSurely(() -> replica.handle(event)),
             SnapshotWorker.PIECE_BYTES);
-    this.snapshots = new SnapshotThread(self.toString(), worker, onDiskFailure);
-    this.bodies = new BodyReader(self.toString(), store.kept());
+    this.snapshots = new SnapshotThread(threads(self + "-snapshots"), worker, onDiskFailure);
+    this.bodies = new BodyReader(threads(self + "-bodies"), store.kept());
     this.status = replica.status();
-    this.thread = Thread.ofPlatform().name(self + "-loop").unstarted(this::run);
+    this.thread = threads(self + "-loop").newThread(this::run);
   }
 
   /** Sets the handler for uncaught exceptions in all threads. Call this before the start. */
   public void onThreadDeath(Thread.UncaughtExceptionHandler handler) {
-    thread.setUncaughtExceptionHandler(handler);
-    writer.onThreadDeath(handler);
-    snapshots.onThreadDeath(handler);
-    bodies.onThreadDeath(handler);
+    onThreadDeath = handler;
+  }
+
+  private ThreadFactory threads(String name) {
+    Thread.UncaughtExceptionHandler handler = (dead, e) -> onThreadDeath.uncaughtException(dead, e);
+    return Thread.ofPlatform().name(name).uncaughtExceptionHandler(handler).factory();
   }
 
   /**

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -44,14 +45,10 @@ final class SnapshotThread implements SnapshotPort {
    *
    * @param onFailure receives the first disk error, after which the thread stops
    */
-  SnapshotThread(String name, SnapshotWorker worker, Consumer<IOException> onFailure) {
+  SnapshotThread(ThreadFactory threads, SnapshotWorker worker, Consumer<IOException> onFailure) {
     this.worker = worker;
     this.onFailure = onFailure;
-    this.thread = Thread.ofPlatform().name(name + "-snapshots").unstarted(this::run);
-  }
-
-  void onThreadDeath(Thread.UncaughtExceptionHandler handler) {
-    thread.setUncaughtExceptionHandler(handler);
+    this.thread = threads.newThread(this::run);
   }
 
   void start() {

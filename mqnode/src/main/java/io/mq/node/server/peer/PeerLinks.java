@@ -268,7 +268,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
 
   /** Returns why the link that this node opens to {@code peer} is down, if that is known. */
   public Optional<String> problem(NodeId peer) {
-    return Optional.ofNullable(peers.get(peer))
+    return find(peer)
         .filter(known -> !known.link().isUp())
         .flatMap(known -> known.connector().problem());
   }
@@ -352,10 +352,7 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
 
   /** Sends a snapshot piece, or drops it. Opens a connection if there is none. */
   public void sendPiece(NodeId to, ByteBuffer message) {
-    Peer peer = peers.get(to);
-    if (peer != null) {
-      peer.snapshots().send(message);
-    }
+    find(to).ifPresent(known -> known.snapshots().send(message));
   }
 
   /** Opens a pipe to a peer, and closes an earlier one. */
@@ -370,24 +367,21 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
 
   /** Returns true if the link that this node opens to {@code peer} is up. */
   public boolean isUp(NodeId peer) {
-    Peer known = peers.get(peer);
-    return known != null && known.link().isUp();
+    return find(peer).filter(known -> known.link().isUp()).isPresent();
   }
 
   /** Closes the link to {@code peer} abruptly, if there is one. It reconnects. */
   public void reset(NodeId peer) {
-    Peer known = peers.get(peer);
-    if (known != null) {
-      known.link().reset();
-    }
+    find(peer).ifPresent(known -> known.link().reset());
   }
 
   /** Closes the connection on which {@code peer} is sent snapshots, if there is one. */
   public void resetSnapshots(NodeId peer) {
-    Peer known = peers.get(peer);
-    if (known != null) {
-      known.snapshots().reset();
-    }
+    find(peer).ifPresent(known -> known.snapshots().reset());
+  }
+
+  private Optional<Peer> find(NodeId peer) {
+    return Optional.ofNullable(peers.get(peer));
   }
 
   @Override

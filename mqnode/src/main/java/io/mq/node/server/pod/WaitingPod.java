@@ -85,7 +85,7 @@ public record WaitingPod(String pod, Volume volume) {
     if (volume.name().isPresent()) {
       throw new ApiException(ErrorCode.NOT_FOUND, reason());
     }
-    return HttpResponse.json(200, Json.write(Json.object("pod", pod, "volume", volume.id())));
+    return HttpResponse.json(200, Json.object("pod", pod, "volume", volume.id()));
   }
 
   private HttpResponse takeName(HttpRequest request) throws IOException {
@@ -94,7 +94,7 @@ public record WaitingPod(String pod, Volume volume) {
       throw new ApiException(
           ErrorCode.CHANGE_REFUSED, "this pod has another volume, or its volume has a name");
     }
-    return HttpResponse.json(200, Json.write(Json.fields(name)));
+    return HttpResponse.json(200, Json.fields(name));
   }
 
   private HttpResponse takeBackup(HttpRequest request) throws IOException {

@@ -29,9 +29,7 @@ final class Batch {
     if (entries.isEmpty()) {
       throw new SqsException(
           SqsError.EMPTY_BATCH,
-          "There should be at least one "
-              + request.call().operation()
-              + "RequestEntry in the request.");
+          "There should be at least one " + request.operation() + "RequestEntry in the request.");
     }
     if (entries.size() > MAX_ENTRIES) {
       throw new SqsException(

@@ -18,7 +18,7 @@ record JsonProtocol() implements Protocol {
   private static final String CONTENT_TYPE = "application/x-amz-json-1.0";
 
   @Override
-  public Call read(HttpRequest http) throws SqsException, ApiException {
+  public Request read(HttpRequest http, String id) throws SqsException, ApiException {
     String target = http.header(TARGET);
     if (!target.startsWith(TARGET_PREFIX)) {
       throw new SqsException(
@@ -27,12 +27,10 @@ record JsonProtocol() implements Protocol {
     }
     byte[] body = http.body();
     try {
-      return new Call(
-          target.substring(TARGET_PREFIX.length()),
-          new Parameters(
-              body.length == 0
-                  ? Map.of()
-                  : RequestJson.parse(http, Parameters.MAX_VALUES).fields()));
+      Map<String, Object> fields =
+          body.length == 0 ? Map.of() : RequestJson.parse(http, Parameters.MAX_VALUES).fields();
+      return new Request(
+          http, this, target.substring(TARGET_PREFIX.length()), new Parameters(fields), id);
     } catch (JsonException e) {
       throw new SqsException(SqsError.MALFORMED, e.getMessage());
     }

@@ -117,7 +117,7 @@ final class Operations {
 
   /** Returns the operation of a request, if its caller has the rights. */
   Operation authorize(Request request) throws SqsException, DeniedException {
-    String name = request.call().operation();
+    String name = request.operation();
     Row row = all.get(name);
     if (row == null) {
       throw new SqsException(

@@ -17,14 +17,11 @@ sealed interface Protocol permits JsonProtocol, QueryProtocol {
   }
 
   /** Reads the name of the operation and its parameters. */
-  Call read(HttpRequest http) throws SqsException, ApiException;
+  Request read(HttpRequest http, String id) throws SqsException, ApiException;
 
   /** Returns a successful response. */
   HttpResponse success(String operation, Map<String, Object> result);
 
   /** Returns an error. */
   HttpResponse error(SqsException error);
-
-  /** An operation and its parameters. */
-  record Call(String operation, Parameters parameters) {}
 }

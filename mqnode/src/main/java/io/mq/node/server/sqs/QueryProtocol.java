@@ -33,7 +33,7 @@ record QueryProtocol() implements Protocol {
   private static final int FIELDS_PER_STEP = 16;
 
   @Override
-  public Call read(HttpRequest http) throws SqsException, ApiException {
+  public Request read(HttpRequest http, String id) throws SqsException, ApiException {
     Map<String, Object> fields = new LinkedHashMap<>();
     Transfer transfer = http.memory();
     String inUrl = http.query() == null ? "" : http.query();
@@ -60,7 +60,7 @@ record QueryProtocol() implements Protocol {
               + JsonProtocol.TARGET
               + " nor in the parameter Action.");
     }
-    return new Call(operation, new Parameters(structure(fields)));
+    return new Request(http, this, operation, new Parameters(structure(fields)), id);
   }
 
   /** Returns false for a request that is not meant for SQS, or names no operation. */

@@ -19,7 +19,8 @@ import java.util.regex.Pattern;
  *
  * @param id the same for all attempts of a client at one request
  */
-record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String id) {
+record Request(
+    HttpRequest http, Protocol protocol, String operation, Parameters parameters, String id) {
 
   /** All attempts of an SDK at one request have the same value. */
   static final String INVOCATION = "amz-sdk-invocation-id";
@@ -57,11 +58,11 @@ record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String i
     } catch (SqsException e) {
       queue = ""; // The operation reports that, if it needs a queue.
     }
-    return http.inTurn(List.of(call.operation(), queue), task);
+    return http.inTurn(List.of(operation, queue), task);
   }
 
   boolean isReceive() {
-    return call.operation().equals(Operations.RECEIVE);
+    return operation.equals(Operations.RECEIVE);
   }
 
   /** Returns the ARN of a queue, in the region for which the client signed the request. */
@@ -77,19 +78,14 @@ record Request(HttpRequest http, Protocol protocol, Protocol.Call call, String i
     return http.caller();
   }
 
-  Parameters parameters() {
-    return call.parameters();
-  }
-
   /** Returns a smaller copy that is enough to respond. */
   Request withoutParameters() {
-    return new Request(
-        http, protocol, new Protocol.Call(call.operation(), new Parameters(Map.of())), id);
+    return new Request(http, protocol, operation, new Parameters(Map.of()), id);
   }
 
   /** Returns a successful response. */
   HttpResponse success(Map<String, Object> result) {
-    return protocol.success(call.operation(), result);
+    return protocol.success(operation, result);
   }
 
   /** Returns the URL of a queue, at the address to which the client sent the request. */

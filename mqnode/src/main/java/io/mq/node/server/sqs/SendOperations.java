@@ -20,6 +20,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Sends messages. As an operation, it is {@code SendMessage}. */
@@ -139,16 +140,12 @@ record SendOperations(ReplicaClient replica, Queues queues) implements Operation
    * only mark the SDK's retries, so they must not take memory from the queues.
    */
   private Result.Appended putOnce(Queue queue, Command.Put put) throws ApiException {
-    if (!queue.isFifo()) {
-      try {
-        return replica.execute(new Command.RetriablePut(put), Result.Appended.class);
-      } catch (ApiException e) {
-        if (e.code() != ErrorCode.NOT_UPGRADED) {
-          throw e;
-        }
-      }
-    }
-    return replica.execute(put, Result.Appended.class);
+    Supplier<Result.Appended> plain = () -> replica.execute(put, Result.Appended.class);
+    Supplier<Result.Appended> retriable =
+        () -> replica.execute(new Command.RetriablePut(put), Result.Appended.class);
+    return queue.isFifo()
+        ? plain.get()
+        : ApiException.recover(ErrorCode.NOT_UPGRADED, retriable, plain);
   }
 
   /**

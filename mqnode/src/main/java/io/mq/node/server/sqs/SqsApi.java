@@ -83,7 +83,7 @@ public final class SqsApi implements Route.Api, AutoCloseable {
       return CompletableFuture.completedFuture(QueryProtocol.unknownOperation());
     }
     try {
-      Request request = new Request(http, protocol, protocol.read(http), Request.idOf(http));
+      Request request = protocol.read(http, Request.idOf(http));
       Operations.Operation operation = operations.authorize(request);
       inFlight.requireRunning();
       String id = request.id();
@@ -102,7 +102,7 @@ public final class SqsApi implements Route.Api, AutoCloseable {
       HttpRequest http, String id, Operations.Operation operation, InFlightLimit inFlight) {
     Protocol protocol = Protocol.of(http);
     try {
-      return run(new Request(http, protocol, protocol.read(http), id), operation, inFlight);
+      return run(protocol.read(http, id), operation, inFlight);
     } catch (SqsException e) {
       return CompletableFuture.completedFuture(protocol.error(e));
     }

@@ -81,7 +81,9 @@ final class SlowClientsTest {
       assertEquals(
           "200 {\"success\":true,\"message\":\"m\"}",
           node.http.answer("GET", "/message/small", null));
-      assertTrue(node.api.transferBytes() < 9 * MIB, node.api.transferBytes() + " bytes");
+      assertTrue(
+          node.api.limits().transfers().usedBytes() < 9 * MIB,
+          node.api.limits().transfers().usedBytes() + " bytes");
     }
 
     String answer = node.http.answer("GET", "/message/large", null);

@@ -39,7 +39,7 @@ final class AccessTest {
                 Route.Handler.blocking(empty)));
     ListeningPort port = ListeningPort.bind("127.0.0.1", 0);
     try (HttpServer server =
-            HttpServer.start(
+            new HttpServer(
                 "test",
                 port,
                 Set.of(),

@@ -68,7 +68,7 @@ class BodyReaderTest {
       SnapshotStore store =
           SnapshotStore.open(new SlowDisk(disk), new Identity("test", SELF), LogSettings.DEFAULT);
       BodyRef message = save(store);
-      BodyReader reader = new BodyReader("test", store.kept());
+      BodyReader reader = new BodyReader(Thread::new, store.kept());
       reader.read(List.of(message), read -> events.add("read " + read.getFirst().message()));
       reader.read(List.of(message), read -> events.add("read again"));
       reading.join();

@@ -41,7 +41,7 @@ class LogWriterTest {
   private final BlockingQueue<Long> persisted = new LinkedBlockingQueue<>();
   private final BlockingQueue<IOException> failures = new LinkedBlockingQueue<>();
   private final LogWriter writer =
-      new LogWriter("test", log, _ -> {}, persisted::add, failures::add);
+      new LogWriter(Thread::new, log, _ -> {}, persisted::add, failures::add);
 
   @Test
   void writes_submitted_during_a_force_share_the_next_one() throws Exception {
