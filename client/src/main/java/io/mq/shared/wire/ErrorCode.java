@@ -5,8 +5,8 @@ import static io.mq.shared.wire.ErrorCode.RetryRule.NEVER;
 import static io.mq.shared.wire.ErrorCode.RetryRule.WITH_SESSION;
 
 /**
- * The errors of a node. The table in {@code docs/queue/http.md} lists them; a test compares
- * the two.
+ * The errors of a node. The table in {@code docs/queue/http.md} lists them; a test compares the
+ * two.
  */
 public enum ErrorCode {
   /** Malformed body, a missing or wrongly typed field, a bad name or parameter. */

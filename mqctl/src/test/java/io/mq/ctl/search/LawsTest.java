@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks the laws of docs/testing/tests.md on generated shops, whose right verdict is known,
- * and prints the figures. {@code -Dshops.seeds=N} sets the number of seeds.
+ * Checks the laws of docs/testing/tests.md on generated shops, whose right verdict is known, and
+ * prints the figures. {@code -Dshops.seeds=N} sets the number of seeds.
  */
 @Tag("slow")
 class LawsTest {
