@@ -57,7 +57,7 @@ final class PartitionFaults {
       shaped("minority-third", Shape.MINORITY_THIRD, "Cut off a third of the nodes").build();
 
   static final FaultKind RANDOM_CUT =
-      shaped("random-cut", Shape.RANDOM, "Cut half of the links at random").build();
+      shaped("random-cut", Shape.RANDOM, "Cut a random set of links, possibly all").build();
 
   private PartitionFaults() {}
 

@@ -28,7 +28,7 @@ public enum Shape {
   MINORITY_THIRD("minority-third", 3, "a third cut off"),
 
   /** Each direction of each link with a probability of one half. */
-  RANDOM("random", 2, "half of the links cut");
+  RANDOM("random", 2, "a random set of links cut");
 
   private final String word;
   private final int minNodes;

@@ -10,6 +10,7 @@ import io.mq.shared.history.Operation;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
 
 /**
  * A client whose operations are recorded. After an unknown outcome it continues under a new name,
@@ -72,8 +73,10 @@ public final class RecordedClient implements Session {
 
     @Override
     public String toString() {
-      return "%d operations (%s done, %s empty, %s refused, %s unknown)"
-          .formatted(total(), done, empty, refused, unknown);
+      // Each count is read once, so that the parts add up while the clients go on.
+      long[] parts = {done.get(), empty.get(), refused.get(), unknown.get()};
+      return "%d operations (%d done, %d empty, %d refused, %d unknown)"
+          .formatted(LongStream.of(parts).sum(), parts[0], parts[1], parts[2], parts[3]);
     }
   }
 
