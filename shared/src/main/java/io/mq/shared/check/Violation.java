@@ -33,13 +33,8 @@ public record Violation(
    */
   public record Edge(String from, String to, String kind, Sentence sentence) {}
 
-  /**
-   * What the system did wrong. A workload may define more, each as one constant.
-   *
-   * @param name for programs, such as {@code STALE_READ}
-   * @param headline what happened, for the first sentence of a verdict
-   */
-  public record Kind(String name, String headline) {
+  /** What the system did wrong. A workload may define more, each as one constant. */
+  public static final class Kind {
 
     /** A value was returned that was never put, written or added, or whose put was refused. */
     public static final Kind PHANTOM = new Kind("PHANTOM", "values came out that had not been put");
@@ -75,6 +70,28 @@ public record Violation(
 
     public static final Kind TOPIC_BEFORE_CREATION =
         new Kind("TOPIC_BEFORE_CREATION", "a topic was used before it was created");
+
+    private final String name;
+    private final String headline;
+
+    /**
+     * Defines a kind.
+     *
+     * @param name for programs, such as {@code STALE_READ}
+     * @param headline what happened, for the first sentence of a verdict
+     */
+    public Kind(String name, String headline) {
+      this.name = name;
+      this.headline = headline;
+    }
+
+    public String name() {
+      return name;
+    }
+
+    public String headline() {
+      return headline;
+    }
 
     @Override
     public String toString() {
