@@ -108,7 +108,8 @@ class ToolIT {
     mqctl.run("put t repeated --id 1").done();
     mqctl.run("put t later --delay 1h").done();
 
-    Ended full = mqctl.run("put t more --timeout 1s");
+    // One attempt: on a busy machine, the last of several may be cut off by the timeout.
+    Ended full = mqctl.run("put t more --node leader");
     assertTrue(full.err().contains("topic t is full"), full.toString());
     mqctl.run("topic set t --max-messages 0 --ttl 24h").done();
     mqctl.run("put t more").done();
