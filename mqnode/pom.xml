@@ -90,6 +90,7 @@
                 <include>io/mq/node/main/DeletesSnapshotEarly*</include>
                 <include>io/mq/node/main/CrashedNode*</include>
                 <include>io/mq/node/raft/Mutants*</include>
+                <include>io/mq/node/server/loop/PlainReplicaPort*</include>
               </includes>
               <archive>
                 <manifest>
