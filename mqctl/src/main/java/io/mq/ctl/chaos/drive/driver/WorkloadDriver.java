@@ -126,6 +126,8 @@ public final class WorkloadDriver implements Driver {
   @Override
   public void work(Nemesis nemesis) throws InterruptedException {
     load.start();
+    // Clients can take many seconds to start, and nobody has asked the system meanwhile.
+    quietSinceMillis = clock.millis();
     try (StarvationMeter meter = StarvationMeter.start()) {
       nemesis.run(
           (disturbedMillis, hasFaultsLeft) -> {
@@ -144,8 +146,8 @@ public final class WorkloadDriver implements Driver {
   }
 
   /**
-   * Returns the time since the last fault or acknowledgement. It leaves out the time in which mqctl
-   * got no CPU, because no client could ask then.
+   * Returns the time since the start of the clients, the last fault or the last acknowledgement. It
+   * leaves out the time in which mqctl got no CPU, because no client could ask then.
    */
   private long quietMillis(long disturbedMillis, StarvationMeter meter) {
     long latestMillis = Math.max(disturbedMillis, load.counts().lastDoneNanos() / 1_000_000);

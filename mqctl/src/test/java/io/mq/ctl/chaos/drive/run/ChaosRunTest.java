@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.drive.run;
 
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.driver.WorkloadDriver;
@@ -403,6 +404,19 @@ class ChaosRunTest {
     var _ = run(system, 30, CUT);
 
     assertEquals(1 + PLAN.clients(), system.clientsAtFault, "one more creates the topics");
+  }
+
+  @Test
+  @Tag("slow")
+  void the_time_in_which_clients_connect_is_no_silence_of_the_system() throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.setupMillis = 1_100;
+    system.answerMillis = 50;
+    Schedule schedule = new Schedule(OptionalLong.of(1), 200, List.of());
+
+    var _ = run(system, schedule, new Patience(HOUR_MILLIS, 1_000));
+
+    assertFalse(log.toString().contains("ending the run"), log.toString());
   }
 
   @Test
