@@ -8,7 +8,6 @@ import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.drive.trial.Subject;
-import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
@@ -179,11 +178,7 @@ final class ChaosRunCommand extends JudgingCommand implements Destructive {
       throws Exception {
     choose(choices);
     seeds.check(choices.system);
-    Trial trial = choices.trial(runs, name);
-    ChaosLauncher launcher = ChaosCommand.launcher(this, trial);
-    SeedRuns.Launch launch =
-        (seed, log) -> launcher.run(seeds.areChosen() ? trial.withSeed(seed) : trial, log);
-    return new SeedRuns(this, seeds, junit, launch, results).runAll();
+    return new SeedRuns(this, seeds, junit, choices.trial(runs, name), results).runAll();
   }
 
   /** Checks the options that were given, and adds them to the choices. */

@@ -2,6 +2,7 @@ package io.mq.ctl.cli.chaos;
 
 import io.mq.ctl.chaos.drive.launch.SeedRunner;
 import io.mq.ctl.chaos.drive.trial.Subject;
+import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.config.ClusterFile;
@@ -76,19 +77,18 @@ final class SeedOptions {
         : LongStream.rangeClosed(given[0], Long.MAX_VALUE).limit(MAX_SEEDS).toArray();
   }
 
-  /** Returns the seed of a run. Tries are numbered from 1, and other runs by their seeds. */
-  long seedOf(long number) {
-    return tries == null ? number : seeds()[0];
+  /**
+   * Returns the trial of a run. Tries are numbered from 1, and other runs by their seeds. A
+   * schedule file keeps its own seed unless these options choose one.
+   */
+  Trial seeded(Trial trial, long number) {
+    boolean isChosen = seed != null || budget != null;
+    return isChosen ? trial.withSeed(tries == null ? number : seeds()[0]) : trial;
   }
 
   /** Returns a name such as {@code seed 3} or {@code try 3}. */
   String nameOf(long number) {
     return (tries == null ? "seed " : "try ") + number;
-  }
-
-  /** Returns true if these seeds replace the one in a schedule file. */
-  boolean areChosen() {
-    return seed != null || budget != null;
   }
 
   /** Rejects invalid values, and jobs that would disturb each other. */

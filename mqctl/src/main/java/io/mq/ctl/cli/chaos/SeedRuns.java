@@ -1,7 +1,8 @@
 package io.mq.ctl.cli.chaos;
 
-import io.mq.ctl.chaos.drive.launch.SeedRunner.Results;
+import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
 import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.Repeat;
@@ -11,6 +12,7 @@ import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
@@ -21,49 +23,43 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Runs the seeds of one {@code chaos run}, and keeps the output of parallel runs apart. */
 final class SeedRuns {
 
   private static final int MAX_NAMED_SEEDS = 10;
 
-  /** Carries out the run of one seed. */
-  interface Launch {
-    RunResult run(long seed, Consumer<String> log) throws Exception;
-  }
-
   private final JudgingCommand command;
   private final SeedOptions options;
   private final JunitOption junit;
-  private final Launch launch;
+  private final Trial trial;
+  private final ChaosLauncher launcher;
   private final BiConsumer<RunResult, Finding> print;
   private Optional<RunFolder> firstViolation = Optional.empty();
-  private final SortedMap<Long, Status> reported = new TreeMap<>();
-  private volatile boolean hasPrinted;
+  private final SortedMap<Long, Status> reported = new ConcurrentSkipListMap<>();
 
   SeedRuns(
       JudgingCommand command,
       SeedOptions options,
       JunitOption junit,
-      Launch launch,
+      Trial trial,
       BiConsumer<RunResult, Finding> print) {
     this.command = command;
     this.options = options;
     this.junit = junit;
-    this.launch = launch;
+    this.trial = trial;
+    this.launcher = ChaosCommand.launcher(command, trial);
     this.print = print;
   }
 
   /** Returns the exit code of the worst run. A violation outweighs a run that could not start. */
   ExitCode runAll() throws Exception {
-    Results results;
+    Optional<Exception> problem;
     try (ShutdownGuard _ = new ShutdownGuard()) {
       try {
-        results = options.runner(this::run).run(options.jobs);
+        problem = options.runner(this::run).run(options.jobs);
       } catch (InterruptedException e) {
         sumUp();
         throw e;
@@ -74,19 +70,19 @@ final class SeedRuns {
       firstViolation.ifPresent(RunFolder::linkAsLatest);
     }
     sumUp();
-    if (!results.seeds(Status.VIOLATION).isEmpty()) {
-      results.problem().map(ErrorHandler::message).ifPresent(command::warn);
+    if (reported.containsValue(Status.VIOLATION)) {
+      problem.map(ErrorHandler::message).ifPresent(command::warn);
       return ExitCode.VIOLATION;
     }
-    if (results.problem().isPresent()) {
-      throw results.problem().get();
+    if (problem.isPresent()) {
+      throw problem.get();
     }
-    return results.seeds(Status.UNDECIDED).isEmpty() ? ExitCode.OK : ExitCode.UNDECIDED;
+    return reported.containsValue(Status.UNDECIDED) ? ExitCode.UNDECIDED : ExitCode.OK;
   }
 
   private synchronized void sumUp() {
     if (options.tries == null) {
-      closingLines(new Results(reported, Optional.empty())).forEach(command::note);
+      closingLines(reported).forEach(command::note);
     } else if (firstViolation.isEmpty() && !reported.isEmpty()) {
       command.conclude(
           Repeat.notShown(
@@ -95,13 +91,12 @@ final class SeedRuns {
   }
 
   /** Returns lines that end on the verdict of a series, which may not be that of its last run. */
-  static List<String> closingLines(Results results) {
-    if (Set.copyOf(results.verdicts().values()).size() <= 1) {
-      return results.verdicts().size() > 1 ? List.of(summary(results)) : List.of();
+  static List<String> closingLines(SortedMap<Long, Status> verdicts) {
+    if (Set.copyOf(verdicts.values()).size() <= 1) {
+      return verdicts.size() > 1 ? List.of(summary(verdicts)) : List.of();
     }
-    boolean isViolation = !results.seeds(Status.VIOLATION).isEmpty();
-    return List.of(
-        summary(results), "Verdict: " + (isViolation ? Status.VIOLATION : Status.UNDECIDED));
+    Status worst = verdicts.containsValue(Status.VIOLATION) ? Status.VIOLATION : Status.UNDECIDED;
+    return List.of(summary(verdicts), "Verdict: " + worst);
   }
 
   private Status run(long number) throws Exception {
@@ -110,10 +105,10 @@ final class SeedRuns {
     String prefix = options.jobs > 1 ? name + ": " : "";
     RunResult result;
     try {
-      if (hasPrinted && command.isUnread()) {
+      if (!reported.isEmpty() && command.isUnread()) {
         throw ClusterException.unknown("stdout was closed; stopped before " + name + ".");
       }
-      result = launch.run(options.seedOf(number), line -> note(prefix + line));
+      result = launcher.run(options.seeded(trial, number), line -> note(prefix + line));
     } catch (Exception e) {
       junit.addError(name, e);
       throw e;
@@ -141,7 +136,6 @@ final class SeedRuns {
             : result.finding(
                 Collections.frequency(reported.values(), Status.VIOLATION), reported.size());
     print.accept(result, finding);
-    hasPrinted = true;
     if (verdict.status() == Status.VIOLATION && firstViolation.isEmpty()) {
       firstViolation = Optional.of(result.folder());
     }
@@ -156,25 +150,20 @@ final class SeedRuns {
   }
 
   /** Returns a line such as {@code Ran 10 seeds: 8 OK, 2 VIOLATION (seeds 3, 7).} */
-  private static String summary(Results results) {
+  private static String summary(SortedMap<Long, Status> verdicts) {
     List<String> parts = new ArrayList<>();
     for (Status verdict : Status.values()) {
-      List<Long> seeds = results.seeds(verdict);
+      List<Long> seeds =
+          verdicts.keySet().stream().filter(it -> verdicts.get(it) == verdict).toList();
       if (!seeds.isEmpty()) {
         parts.add(seeds.size() + " " + verdict + (verdict == Status.OK ? "" : names(seeds)));
       }
     }
-    return "Ran " + results.verdicts().size() + " seeds: " + String.join(", ", parts) + ".";
+    return "Ran " + verdicts.size() + " seeds: " + String.join(", ", parts) + ".";
   }
 
   private static String names(List<Long> seeds) {
-    return seeds.stream()
-        .limit(MAX_NAMED_SEEDS)
-        .map(String::valueOf)
-        .collect(
-            Collectors.joining(
-                ", ",
-                seeds.size() == 1 ? " (seed " : " (seeds ",
-                seeds.size() > MAX_NAMED_SEEDS ? " and more)" : ")"));
+    String numbers = Excerpt.some(seeds.stream().map(String::valueOf).toList(), MAX_NAMED_SEEDS);
+    return (seeds.size() == 1 ? " (seed " : " (seeds ") + numbers + ")";
   }
 }

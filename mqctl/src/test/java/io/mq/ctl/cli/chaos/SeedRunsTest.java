@@ -2,10 +2,8 @@ package io.mq.ctl.cli.chaos;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.mq.ctl.chaos.drive.launch.SeedRunner.Results;
 import io.mq.ctl.support.finding.Status;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -15,7 +13,7 @@ class SeedRunsTest {
   private static List<String> closingLines(Status... verdicts) {
     SortedMap<Long, Status> bySeed = new TreeMap<>();
     List.of(verdicts).forEach(verdict -> bySeed.put(bySeed.size() + 1L, verdict));
-    return SeedRuns.closingLines(new Results(bySeed, Optional.empty()));
+    return SeedRuns.closingLines(bySeed);
   }
 
   @Test

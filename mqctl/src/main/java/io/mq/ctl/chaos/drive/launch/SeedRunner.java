@@ -5,8 +5,6 @@ import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /** Runs many seeds in their order, some of them side by side. For one use. */
@@ -17,23 +15,10 @@ public final class SeedRunner {
     Status run(long seed) throws Exception;
   }
 
-  /**
-   * What became of the seeds that were started.
-   *
-   * @param problem why a seed has no verdict; no seed was started after that
-   */
-  public record Results(SortedMap<Long, Status> verdicts, Optional<Exception> problem) {
-
-    /** Returns the seeds that ended with a verdict. */
-    public List<Long> seeds(Status verdict) {
-      return verdicts.keySet().stream().filter(seed -> verdicts.get(seed) == verdict).toList();
-    }
-  }
-
   private final long[] seeds;
   private final Optional<BooleanSupplier> isTimeOver;
   private final Run run;
-  private final SortedMap<Long, Status> verdicts = new TreeMap<>();
+  private volatile boolean hasViolation;
   private int started;
   private Throwable problem;
 
@@ -53,9 +38,10 @@ public final class SeedRunner {
    * Runs at most {@code jobs} seeds at a time. Returns or throws only when all runs have ended, so
    * that each has removed its cluster.
    *
+   * @return why a seed has no verdict; no seed was started after that
    * @throws InterruptedException if this thread or a run was interrupted
    */
-  public Results run(int jobs) throws InterruptedException {
+  public Optional<Exception> run(int jobs) throws InterruptedException {
     List<Thread> workers = new ArrayList<>();
     for (int i = 1; i <= Math.min(jobs, seeds.length); i++) {
       workers.add(Thread.ofPlatform().name("job-" + i).start(this::work));
@@ -70,13 +56,15 @@ public final class SeedRunner {
       Threads.finish(() -> workers.forEach(Threads::join));
       throw e;
     }
-    return results();
+    return problem();
   }
 
   private void work() {
     try {
       for (Optional<Long> seed = next(); seed.isPresent(); seed = next()) {
-        record(seed.get(), run.run(seed.get()));
+        if (run.run(seed.get()) == Status.VIOLATION) {
+          hasViolation = true;
+        }
       }
     } catch (Throwable e) {
       stop(e);
@@ -85,16 +73,10 @@ public final class SeedRunner {
 
   private synchronized Optional<Long> next() {
     boolean isSearchOver =
-        started > 0
-            && isTimeOver.isPresent()
-            && (isTimeOver.get().getAsBoolean() || verdicts.containsValue(Status.VIOLATION));
+        started > 0 && isTimeOver.isPresent() && (isTimeOver.get().getAsBoolean() || hasViolation);
     return problem != null || isSearchOver || started == seeds.length
         ? Optional.empty()
         : Optional.of(seeds[started++]);
-  }
-
-  private synchronized void record(long seed, Status verdict) {
-    verdicts.put(seed, verdict);
   }
 
   private synchronized void stop(Throwable cause) {
@@ -103,11 +85,11 @@ public final class SeedRunner {
     }
   }
 
-  private synchronized Results results() throws InterruptedException {
+  private synchronized Optional<Exception> problem() throws InterruptedException {
     return switch (problem) {
-      case null -> new Results(verdicts, Optional.empty());
+      case null -> Optional.empty();
       case InterruptedException e -> throw e;
-      case Exception e -> new Results(verdicts, Optional.of(e));
+      case Exception e -> Optional.of(e);
       default -> throw (Error) problem;
     };
   }

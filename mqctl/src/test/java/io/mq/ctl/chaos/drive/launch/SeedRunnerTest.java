@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.chaos.drive.launch.SeedRunner.Results;
 import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.util.List;
@@ -13,15 +12,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class SeedRunnerTest {
 
   private static final long[] SEEDS = {1, 2, 3, 4, 5, 6};
+
+  private final List<Long> started = new CopyOnWriteArrayList<>();
+
+  private Optional<Exception> run(
+      Optional<BooleanSupplier> isTimeOver, SeedRunner.Run run, int jobs)
+      throws InterruptedException {
+    started.clear();
+    SeedRunner.Run noted =
+        seed -> {
+          started.add(seed);
+          return run.run(seed);
+        };
+    return new SeedRunner(SEEDS, isTimeOver, noted).run(jobs);
+  }
 
   @Test
   void seeds_run_side_by_side_but_no_more_than_the_jobs() throws Exception {
@@ -35,19 +50,18 @@ class SeedRunnerTest {
           return seed == 2 ? Status.VIOLATION : Status.OK;
         };
 
-    Results results = new SeedRunner(SEEDS, Optional.empty(), run).run(3);
+    assertEquals(Optional.empty(), run(Optional.empty(), run, 3));
 
-    assertEquals(List.of(1L, 3L, 4L, 5L, 6L), results.seeds(Status.OK));
-    assertEquals(List.of(2L), results.seeds(Status.VIOLATION));
+    assertEquals(List.of(1L, 2L, 3L, 4L, 5L, 6L), started.stream().sorted().toList());
   }
 
   @Test
   void a_search_continues_after_an_undecided_run_and_ends_with_a_violation() throws Exception {
     Map<Long, Status> verdicts = Map.of(1L, Status.OK, 2L, Status.UNDECIDED, 3L, Status.VIOLATION);
 
-    Results results = new SeedRunner(SEEDS, Optional.of(() -> false), verdicts::get).run(1);
+    assertEquals(Optional.empty(), run(Optional.of(() -> false), verdicts::get, 1));
 
-    assertEquals(verdicts, results.verdicts());
+    assertEquals(List.of(1L, 2L, 3L), started);
   }
 
   @Test
@@ -59,15 +73,15 @@ class SeedRunnerTest {
           return Status.OK;
         };
 
-    Results tenMinutes = new SeedRunner(SEEDS, Optional.of(() -> minutes.get() >= 10), run).run(1);
-    Results noTime = new SeedRunner(SEEDS, Optional.of(() -> true), run).run(2);
+    assertEquals(Optional.empty(), run(Optional.of(() -> minutes.get() >= 10), run, 1));
+    assertEquals(List.of(1L, 2L, 3L), started);
 
-    assertEquals(List.of(1L, 2L, 3L), tenMinutes.seeds(Status.OK));
-    assertEquals(List.of(1L), noTime.seeds(Status.OK));
+    assertEquals(Optional.empty(), run(Optional.of(() -> true), run, 2));
+    assertEquals(List.of(1L), started);
   }
 
   @Test
-  void a_run_that_cannot_start_ends_the_series_and_keeps_the_earlier_verdicts() throws Exception {
+  void a_run_that_cannot_start_ends_the_series() throws Exception {
     IOException problem = new IOException("the disk is full");
     SeedRunner.Run run =
         seed -> {
@@ -77,10 +91,9 @@ class SeedRunnerTest {
           return Status.VIOLATION;
         };
 
-    Results results = new SeedRunner(SEEDS, Optional.empty(), run).run(1);
+    assertSame(problem, run(Optional.empty(), run, 1).orElseThrow());
 
-    assertEquals(Map.of(1L, Status.VIOLATION), results.verdicts());
-    assertSame(problem, results.problem().orElseThrow());
+    assertEquals(List.of(1L, 2L), started);
   }
 
   @Test
