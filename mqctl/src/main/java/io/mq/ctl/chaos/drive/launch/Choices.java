@@ -6,6 +6,8 @@ import io.mq.ctl.chaos.drive.driver.WorkloadDriver;
 import io.mq.ctl.chaos.drive.load.Connector;
 import io.mq.ctl.chaos.drive.load.WorkloadPlan;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
+import io.mq.ctl.chaos.drive.schedule.ScheduleGenerator;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.drive.tests.TestPlan;
 import io.mq.ctl.chaos.drive.trial.Driver;
 import io.mq.ctl.chaos.drive.trial.SchedulePlan;
@@ -13,6 +15,7 @@ import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -199,7 +202,8 @@ public final class Choices {
         && kinds().equals(List.of("partition"))
         && intervalMillis.isEmpty()
         && longestMillis.isEmpty()) {
-      return new SchedulePlan.AsMaelstrom(1, millis);
+      return new SchedulePlan.Seeded(
+          1, (seed, traits) -> ScheduleGenerator.partitionsOfMaelstrom(seed, traits, millis));
     }
     // An attached cluster may lack some of the default faults, which the user has not asked for.
     boolean skips =
@@ -207,8 +211,20 @@ public final class Choices {
             && !system.isTemporary()
             && selected.get().state().attachment().isPresent();
     long interval = intervalMillis.orElse(INTERVAL_MILLIS);
+    long longest = longestMillis.orElse(interval);
+    List<String> kinds = kinds();
     return new SchedulePlan.Seeded(
-        1, kinds(), skips, interval, longestMillis.orElse(interval), millis);
+        1,
+        (seed, traits) ->
+            ScheduleGenerator.generate(
+                seed, skips ? supported(kinds, traits) : kinds, traits, interval, longest, millis));
+  }
+
+  /** If none is left, the refusal of a partition tells the user what the cluster lacks. */
+  private static List<String> supported(List<String> kinds, Traits traits) {
+    List<String> left =
+        new SupportedFaults(traits).names().stream().filter(kinds::contains).toList();
+    return left.isEmpty() ? List.of("partition") : left;
   }
 
   private List<String> kinds() {

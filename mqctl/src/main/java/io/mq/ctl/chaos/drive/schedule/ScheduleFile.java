@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
-import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.cluster.config.Durations;
@@ -60,6 +59,10 @@ public final class ScheduleFile {
   private static final String REPEATED = "repeated";
   private static final int MAX_TIMES = 1_000_000;
   private static final int MAX_UNSYNCED_BYTES = 1 << 30;
+
+  private interface Parser<T, R> {
+    R parse(T input) throws ConfigException;
+  }
 
   private ScheduleFile() {}
 
@@ -167,11 +170,13 @@ public final class ScheduleFile {
     }
     return new PlannedFault(
         optionalMillis(fault, "at").orElse(0),
-        when.isPresent() ? Optional.of(trigger(when.get())) : Optional.empty(),
+        when.isPresent()
+            ? Optional.of(at(when.get(), when.get().text(), Trigger::parse))
+            : Optional.empty(),
         kind,
         meaning.name(),
         nodes.isPresent() ? selectors(nodes.get()) : anyNode(fault),
-        settings(fault, kind, settings),
+        at(fault, settings, kind::read),
         optionalMillis(fault, "for").orElse(meaning.forMillis()),
         cue(fault));
   }
@@ -240,24 +245,16 @@ public final class ScheduleFile {
       var _ = unsyncedBytes(fault, false);
       return new Cue(after, during, Optional.empty());
     }
-    try {
-      PointPattern point = new PointPattern(before.get().text().strip());
-      int count = times.isPresent() ? times.get().number(1, MAX_TIMES) : 1;
-      int unsynced = unsyncedBytes(fault, point.kind() == Point.Kind.FILE);
-      return new Cue(
-          after,
-          during,
-          Optional.of(
-              new Cue.Aim(
-                  point,
-                  count,
-                  unsynced,
-                  within,
-                  choice(fault, "threads", List.of(Trap.Threads.values())),
-                  choice(fault, "until", List.of(REPEATED)).isPresent())));
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(before.get().place() + e.getMessage());
-    }
+    PointPattern point = at(before.get(), before.get().text().strip(), PointPattern::new);
+    Cue.Aim aim =
+        new Cue.Aim(
+            point,
+            times.isPresent() ? times.get().number(1, MAX_TIMES) : 1,
+            unsyncedBytes(fault, point.kind() == Point.Kind.FILE),
+            within,
+            choice(fault, "threads", List.of(Trap.Threads.values())),
+            choice(fault, "until", List.of(REPEATED)).isPresent());
+    return new Cue(after, during, Optional.of(aim));
   }
 
   private static <T> Optional<T> choice(ConfigValue fault, String field, List<T> values)
@@ -301,15 +298,6 @@ public final class ScheduleFile {
     return kind.get();
   }
 
-  private static Settings settings(ConfigValue fault, FaultKind kind, Map<String, String> written)
-      throws ConfigException {
-    try {
-      return kind.read(written);
-    } catch (IllegalArgumentException e) {
-      throw new ConfigException(fault.place() + e.getMessage());
-    }
-  }
-
   /** Joins lists with spaces: {@code [append, vote]} is the same as {@code append vote}. */
   private static String text(ConfigValue setting) throws ConfigException {
     return setting.value() instanceof List ? joined(" ", setting) : setting.scalar();
@@ -323,20 +311,17 @@ public final class ScheduleFile {
     return String.join(separator, words);
   }
 
-  private static Trigger trigger(ConfigValue when) throws ConfigException {
-    try {
-      return Trigger.parse(when.text());
-    } catch (ConfigException e) {
-      throw new ConfigException(when.place() + e.getMessage());
-    }
+  private static long millis(ConfigValue time) throws ConfigException {
+    return at(time, time.scalar(), Durations::parseMillis);
   }
 
-  private static long millis(ConfigValue time) throws ConfigException {
-    String text = time.scalar();
+  /** Puts the place of a value before the complaint of a parser that knows nothing of the file. */
+  private static <T, R> R at(ConfigValue value, T input, Parser<T, R> parser)
+      throws ConfigException {
     try {
-      return Durations.parseMillis(text);
-    } catch (ConfigException e) {
-      throw new ConfigException(time.place() + e.getMessage());
+      return parser.parse(input);
+    } catch (ConfigException | IllegalArgumentException e) {
+      throw new ConfigException(value.place() + e.getMessage());
     }
   }
 
