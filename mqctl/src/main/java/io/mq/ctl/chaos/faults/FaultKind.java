@@ -55,8 +55,6 @@ public record FaultKind(
     DAMAGES,
     /** It disturbs the network, and nothing else. */
     LINKS,
-    /** It cuts links between all nodes, whichever nodes it is named after. */
-    ALL_LINKS,
     /** It disturbs the links between its victims and the clients, and no others. */
     CLIENT_LINKS,
     /** It acts on the clients, not on the nodes. */

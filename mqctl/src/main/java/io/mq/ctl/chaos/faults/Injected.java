@@ -12,7 +12,6 @@ import java.util.function.Supplier;
  *
  * @param victims the nodes that confirmed it; empty if it had no effect
  * @param clear ends the fault; called again later if it fails
- * @param needsQuorum whether {@code clear} can only succeed while the cluster has a leader
  * @param evidence the traffic that it has affected, once it is cleared; empty if not counted
  * @param hasActed whether it has affected anything, once it is cleared
  */
@@ -20,23 +19,17 @@ public record Injected(
     FaultDetails details,
     List<NodeId> victims,
     Runnable clear,
-    boolean needsQuorum,
     Supplier<Optional<FaultEvidence>> evidence,
     BooleanSupplier hasActed) {
 
   /** Creates a fault that is not one of the network. */
-  public Injected(String detail, List<NodeId> victims, Runnable clear, boolean needsQuorum) {
-    this(FaultDetails.of(detail), victims, clear, needsQuorum, Optional::empty, () -> true);
-  }
-
-  /** Creates a fault that can be cleared without a leader. */
   public Injected(String detail, List<NodeId> victims, Runnable clear) {
-    this(detail, victims, clear, false);
+    this(FaultDetails.of(detail), victims, clear, Optional::empty, () -> true);
   }
 
   /** Returns the same fault with another way to end it. */
   public Injected withClear(Runnable other) {
-    return new Injected(details, victims, other, needsQuorum, evidence, hasActed);
+    return new Injected(details, victims, other, evidence, hasActed);
   }
 
   /** Returns the same fault with one more step after it is cleared. */
@@ -50,6 +43,6 @@ public record Injected(
 
   /** Returns the same fault, which counts only if a condition holds once it is cleared. */
   Injected countingIf(BooleanSupplier condition) {
-    return new Injected(details, victims, clear, needsQuorum, evidence, condition);
+    return new Injected(details, victims, clear, evidence, condition);
   }
 }

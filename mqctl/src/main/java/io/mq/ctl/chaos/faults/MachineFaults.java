@@ -150,7 +150,6 @@ final class MachineFaults {
         FaultDetails.of(detail),
         nodes,
         () -> nodes.forEach(node -> seen.computeIfAbsent(node, machines::endStandIn)),
-        false,
         () -> seen.values().stream().reduce(FaultEvidence::plus),
         () -> true);
   }
@@ -184,7 +183,6 @@ final class MachineFaults {
         begun.details().whileStarting(starting),
         begun.victims(),
         begun.clear(),
-        false,
         begun.evidence(),
         begun.hasActed());
   }

@@ -52,7 +52,7 @@ final class MemberFaults {
     List<NodeId> nodes = target.select(fault.nodes());
     target.minority().require(nodes, "wiped");
     members.wipe(nodes);
-    return new Injected("lost its disk", nodes, () -> nodes.forEach(members::rejoin), true);
+    return new Injected("lost its disk", nodes, () -> nodes.forEach(members::rejoin));
   }
 
   /** Adds a node and removes it at the end, or removes nodes and adds new ones at the end. */
@@ -60,7 +60,7 @@ final class MemberFaults {
     Members members = target.system().members().orElseThrow();
     if (addsNode(fault)) {
       NodeId added = members.add();
-      return new Injected("added", List.of(added), () -> members.remove(added), true);
+      return new Injected("added", List.of(added), () -> members.remove(added));
     }
     List<NodeId> removed = target.select(fault.nodes());
     Set<NodeId> absentBefore = members.absent();
@@ -74,9 +74,9 @@ final class MemberFaults {
         throw e;
       }
       String detail = "may have been removed: " + e.getMessage();
-      return new Injected(detail, begun, () -> begun.forEach(members::replace), true)
+      return new Injected(detail, begun, () -> begun.forEach(members::replace))
           .countingIf(() -> begun.stream().noneMatch(members::mayBeMember));
     }
-    return new Injected("removed", removed, () -> removed.forEach(members::replace), true);
+    return new Injected("removed", removed, () -> removed.forEach(members::replace));
   }
 }

@@ -25,7 +25,6 @@ final class PartitionFaults {
 
   static final FaultKind PARTITION =
       cutting("partition", "Split the nodes into groups")
-          .impacts(Impact.ALL_LINKS)
           .planner(random -> random.lasting(groups(random)))
           .injector(PartitionFaults::partition)
           .build();
@@ -49,7 +48,6 @@ final class PartitionFaults {
 
   static final FaultKind BRIDGE =
       shaped("bridge", Shape.BRIDGE, "Connect two halves only through one node")
-          .impacts(Impact.ALL_LINKS)
           .planner(RandomFault::onLeaderOrNode)
           .build();
 

@@ -62,8 +62,12 @@ public record PlannedFault(
 
   /** Returns the same fault with one more setting. */
   public <T> PlannedFault with(Setting<T> setting, T value) {
-    return new PlannedFault(
-        atMillis, trigger, kind, name, nodes, settings.with(setting, value), forMillis, cue);
+    return with(settings.with(setting, value));
+  }
+
+  /** Returns the same fault with other settings. */
+  public PlannedFault with(Settings others) {
+    return new PlannedFault(atMillis, trigger, kind, name, nodes, others, forMillis, cue);
   }
 
   /** Returns the same fault with another duration. */

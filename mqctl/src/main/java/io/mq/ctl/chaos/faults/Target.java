@@ -160,7 +160,6 @@ public final class Target {
           active.remove(plan);
           onChange.accept(active);
         },
-        false,
         injection.evidence(),
         () -> true);
   }

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.nemesis;
 
+import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.watch.ExitWatch;
 import io.mq.ctl.chaos.events.Recovery;
@@ -12,7 +13,6 @@ import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
@@ -46,14 +46,9 @@ public final class Healing {
       // One that ends after that poll is not among those that were down before it.
       system.start(wereDown.stream().filter(node -> !ended.contains(node)).toList());
       system.heal(); // Nodes that were just resumed or started may have missed the first call.
-      long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(SETTLE_MILLIS);
-      while (system.settle().isPresent() && System.nanoTime() - endNanos < 0) {
-        Thread.sleep(POLL_MILLIS);
-      }
+      var _ = Threads.await(POLL_MILLIS, SETTLE_MILLIS, () -> system.settle().isEmpty());
     } catch (ClusterException e) {
       return;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -90,8 +85,8 @@ public final class Healing {
       BooleanSupplier isHopeless,
       LongSupplier lost)
       throws InterruptedException {
-    long startNanos = System.nanoTime();
-    long upSinceNanos = startNanos;
+    RunClock wait = RunClock.startNow();
+    RunClock up = wait;
     long lostBefore = 0;
     int nodes = system.nodes().size();
     boolean isServing = false;
@@ -99,11 +94,11 @@ public final class Healing {
       isServing = isServing || isServed.test(i % nodes);
       Optional<Obstacle> absent = absentMember(system);
       Optional<Obstacle> down = absent.or(() -> down(system));
-      long upMillis = millisSince(upSinceNanos);
+      long upMillis = up.millis();
       long lostMillis = lost.getAsLong();
       if (down.isPresent()
           || (upMillis >= stallMillis && isStarved(lostMillis - lostBefore, upMillis))) {
-        upSinceNanos = System.nanoTime();
+        up = RunClock.startNow();
         upMillis = 0;
         lostBefore = lostMillis;
       }
@@ -113,7 +108,7 @@ public final class Healing {
                   isServing
                       ? straggler
                       : () -> Optional.of(Obstacle.of("it does not serve the workload")));
-      long millis = millisSince(startNanos);
+      long millis = wait.millis();
       // However late it is, each node is asked once.
       boolean askedAll = isServing || i + 1 >= nodes;
       if (problem.isEmpty()
@@ -170,10 +165,6 @@ public final class Healing {
   /** Returns true if mqctl lost so much of a wait that its length proves nothing. */
   public static boolean isStarved(long lostMillis, long millis) {
     return lostMillis * STARVED_PARTS > millis;
-  }
-
-  private static long millisSince(long nanos) {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
   }
 
   private static Optional<Obstacle> down(SystemUnderTest system) {

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.drive.nemesis;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Agenda.Item;
 import io.mq.ctl.chaos.drive.schedule.Schedule;
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.watch.ExitWatch;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultInjected;
@@ -97,8 +98,9 @@ public final class Nemesis {
     }
   }
 
+  /** A change of the members can only be undone while the cluster has a leader. */
   private static final Comparator<Active> QUORUM_LAST =
-      Comparator.comparing(active -> active.injected().needsQuorum());
+      Comparator.comparing(it -> it.plan().needs(Need.WIPE) || it.plan().needs(Need.MEMBERS));
 
   private final Schedule schedule;
   private final Target target;

@@ -8,7 +8,7 @@ import io.mq.ctl.chaos.drive.nemesis.StormSteps.Missed;
 import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.cluster.admin.NodeStatus;
-import io.mq.shared.check.Sentence;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
@@ -39,16 +39,7 @@ final class RandomStorm {
   private record Active(StepFault fault, List<NodeId> nodes, Item item) {}
 
   /** The node that a moment is about, and what was really seen of that moment. */
-  private record Occasion(NodeId node, Sentence words) {
-    Occasion(NodeId node, String words) {
-      this(node, Sentence.of(words));
-    }
-
-    /** Takes a pattern that has a place for the node. */
-    static Occasion naming(NodeId node, String pattern) {
-      return new Occasion(node, Sentence.of(pattern, Sentence.node(node)));
-    }
-  }
+  private record Occasion(NodeId node, String words) {}
 
   private final StormSteps steps;
   private final Target target;
@@ -73,7 +64,7 @@ final class RandomStorm {
   void play() throws Missed, InterruptedException {
     if (plan.hasSlowLinks()) {
       steps.delay(nodes, "out", steps.linkMillis(8));
-      steps.note(round, Sentence.of("delay of all links, for the whole try"));
+      steps.note(round, "delay of all links, for the whole try");
     }
     for (Step step : plan.steps()) {
       RandomGenerator random = new SplittableRandom(step.seed());
@@ -107,7 +98,7 @@ final class RandomStorm {
     Active pause =
         new Active(StepFault.PAUSE, List.of(sleeper), steps.begin("pause", List.of(sleeper)));
     active.add(pause);
-    note(pause, Sentence.of("until another leader has acknowledged a write"));
+    note(pause, "until another leader has acknowledged a write");
     if (awaitLeader()) {
       commit();
     }
@@ -143,7 +134,7 @@ final class RandomStorm {
       case NEW_LEADER -> {
         depose();
         yield awaitLeader()
-            ? Occasion.naming(leader, "just after %s was elected")
+            ? new Occasion(leader, "just after " + leader + " was elected")
             : new Occasion(leader, "while no new leader was seen");
       }
       case CATCH_UP -> {
@@ -178,7 +169,7 @@ final class RandomStorm {
                                 || it.isCandidate()
                                 || (it.term() == 0 && it.claimsToLead()))
                     .map(NodeStatus::id))
-        .map(it -> Occasion.naming(it, "just after %s entered an election"))
+        .map(it -> new Occasion(it, "just after " + it + " entered an election"))
         .orElse(new Occasion(leader, "while no election was seen"));
   }
 
@@ -192,7 +183,7 @@ final class RandomStorm {
     for (NodeId node : nodes) {
       delays.add(steps.delay(List.of(node), "out", partOfElection(random.nextDouble(0.2, 0.8))));
     }
-    steps.note(round, Sentence.of("delay of all links, so that elections overlap"));
+    steps.note(round, "delay of all links, so that elections overlap");
     var _ = election();
     end(_ -> true);
     Optional<NodeId> winner =
@@ -217,9 +208,8 @@ final class RandomStorm {
     Item link = steps.holdBack(order.get(0), order.get(1), random);
     steps.note(
         round,
-        Sentence.of(
-            "delay from %s to %s, so that messages arrive one election late",
-            Sentence.node(order.get(0)), Sentence.node(order.get(1))));
+        "delay from %s to %s, so that messages arrive one election late"
+            .formatted(order.get(0), order.get(1)));
     var _ = election();
     // If the election needs the late link, it goes through several terms by itself.
     boolean hasWinner = awaitLeader();
@@ -257,8 +247,8 @@ final class RandomStorm {
     steps.awaitFollower(node);
     steps.sleep(random.nextLong(8 * millis));
     steps.end(slow);
-    return Occasion.naming(
-        node, steps.applied(node) < goal ? "while %s was catching up" : "after %s returned");
+    String words = steps.applied(node) < goal ? "while %s was catching up" : "after %s returned";
+    return new Occasion(node, words.formatted(node));
   }
 
   private Occasion catchUp(NodeId node) throws Missed, InterruptedException {
@@ -267,7 +257,8 @@ final class RandomStorm {
     boolean hasCaughtUp =
         steps.within(
             ELECTIONS * steps.electionMillis(), () -> goal >= 0 && steps.applied(node) >= goal);
-    return Occasion.naming(node, hasCaughtUp ? "just after %s caught up" : "after %s returned");
+    return new Occasion(
+        node, hasCaughtUp ? "just after " + node + " caught up" : "after " + node + " returned");
   }
 
   private Occasion newFile(List<NodeId> order) throws Missed, InterruptedException {
@@ -280,7 +271,7 @@ final class RandomStorm {
     return underFullLoad(
             files.isEmpty() ? 0 : FILE_MILLIS,
             () -> files.keySet().stream().filter(it -> files.get(it).hasReplacedOne()))
-        .map(it -> Occasion.naming(it, "just after %s replaced or removed a file"))
+        .map(it -> new Occasion(it, "just after " + it + " replaced or removed a file"))
         .orElse(new Occasion(leader, "after writes"));
   }
 
@@ -310,7 +301,7 @@ final class RandomStorm {
   private void cut(NodeId node, String purpose) throws Missed {
     active.add(
         new Active(StepFault.PARTITION, List.of(node), steps.begin("partition", List.of(node))));
-    note(active.getLast(), Sentence.data(purpose));
+    note(active.getLast(), purpose);
   }
 
   private Active inject(StepFault fault, List<NodeId> victims, RandomGenerator random)
@@ -330,9 +321,9 @@ final class RandomStorm {
     return active.getLast();
   }
 
-  private void note(Active fault, Sentence words) {
-    Sentence victims = Sentence.nodes(" ", fault.nodes().stream().sorted().toList());
-    steps.note(round, Sentence.of("%s of %s, %s", fault.fault(), victims, words));
+  private void note(Active fault, String words) {
+    String victims = NodeNames.join(" ", fault.nodes().stream().sorted().toList());
+    steps.note(round, fault.fault() + " of " + victims + ", " + words);
   }
 
   private void hold(Step step, Active fault, RandomGenerator random)

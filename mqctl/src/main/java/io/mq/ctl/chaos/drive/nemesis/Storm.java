@@ -11,7 +11,6 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
-import io.mq.shared.check.Sentence;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -117,10 +116,7 @@ final class Storm {
   private void randomSteps(NodeId leader, int round) throws Missed, InterruptedException {
     if (steps.electionMillis() == 0) {
       steps.note(
-          round,
-          Sentence.of(
-              "partition of the leader %s, to see how long an election takes",
-              Sentence.node(leader)));
+          round, "partition of the leader " + leader + ", to see how long an election takes");
     }
     RandomStorm storm =
         new RandomStorm(

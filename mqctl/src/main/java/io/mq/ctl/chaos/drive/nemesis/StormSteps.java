@@ -4,14 +4,11 @@ import io.mq.ctl.chaos.drive.load.AimedClients;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Agenda.Item;
 import io.mq.ctl.chaos.events.Cued;
-import io.mq.ctl.chaos.faults.Cue;
-import io.mq.ctl.chaos.faults.FaultCatalog;
-import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
-import io.mq.shared.check.Sentence;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -94,20 +91,11 @@ final class StormSteps {
   }
 
   Item begin(String kind, List<NodeId> nodes, Map<String, String> settings) throws Missed {
-    String names = String.join(" ", nodes.stream().map(NodeId::toString).toList());
-    FaultKind known = FaultCatalog.find(kind).orElseThrow();
+    String names = NodeNames.join(" ", nodes);
+    PlannedFault plan =
+        PlannedFault.at(0, kind, kind.equals("partition") ? names + " | rest" : names, 0);
     latestFaultMillis = clock.millis();
-    Item item =
-        nemesis.beginStep(
-            new PlannedFault(
-                0,
-                Optional.empty(),
-                known,
-                kind,
-                kind.equals("partition") ? names + " | rest" : names,
-                known.read(settings),
-                0,
-                Cue.NONE));
+    Item item = nemesis.beginStep(plan.with(plan.kind().read(settings)));
     require(item.state == Agenda.State.ACTIVE);
     active.add(item);
     if (kind.equals("pause")) {
@@ -126,8 +114,8 @@ final class StormSteps {
   }
 
   /** Records a step of the random storm, whose fault has just begun. */
-  void note(int round, Sentence text) {
-    nemesis.note(new Cued.StormStep(clock.nanos(), round, text.toString()));
+  void note(int round, String text) {
+    nemesis.note(new Cued.StormStep(clock.nanos(), round, text));
   }
 
   /**
