@@ -1,13 +1,16 @@
 package io.mq.ctl.chaos.judge;
 
-import io.mq.ctl.chaos.events.DiskEvents;
+import io.mq.ctl.chaos.events.DiskEvents.Loss;
+import io.mq.ctl.chaos.events.DiskEvents.ManagedDisks;
+import io.mq.ctl.chaos.events.DiskEvents.SupervisedDisk;
+import io.mq.ctl.chaos.events.DiskEvents.Syncs;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.os.disk.PowerLoss;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,44 +21,38 @@ import java.util.concurrent.TimeUnit;
  * What happened on the disks in a run.
  *
  * @param isManaged whether mqctl injects the faults of the disks, as it does for other programs
- * @param records of the nodes that ran under a supervisor, with times since the start of the run
+ * @param supervised the nodes that ran under a supervisor
  * @param refusing the nodes that stayed down after a fault had changed their files, with the last
  *     line that each printed
- * @param problem why the records are missing, or empty
+ * @param problem why the supervisors could not be asked, or empty
  */
 public record DiskFindings(
     boolean isManaged,
-    Map<String, DiskRecord> records,
+    List<SupervisedDisk> supervised,
+    List<Syncs> synced,
+    List<Loss> lost,
     Map<String, String> refusing,
     String problem) {
 
-  static final DiskFindings NONE = new DiskFindings(false, Map.of(), Map.of(), "");
+  static final DiskFindings NONE =
+      new DiskFindings(false, List.of(), List.of(), List.of(), Map.of(), "");
 
   /** A supervisor gives the time of a loss in whole milliseconds; operations have nanoseconds. */
   private static final long ROUNDING_MILLIS = 2;
 
   static DiskFindings of(Evidence evidence) {
-    Optional<DiskEvents.ManagedDisks> managed = evidence.last(DiskEvents.ManagedDisks.class);
-    if (managed.isEmpty()) {
-      return NONE;
-    }
-    List<DiskEvents.Syncs> syncs = evidence.all(DiskEvents.Syncs.class);
-    List<DiskEvents.Loss> losses = evidence.all(DiskEvents.Loss.class);
-    Map<String, DiskRecord> records = new LinkedHashMap<>();
-    for (DiskEvents.SupervisedDisk disk : evidence.all(DiskEvents.SupervisedDisk.class)) {
-      List<DiskRecord.Syncs> synced =
-          syncs.stream()
-              .filter(it -> it.node().equals(disk.node()))
-              .map(it -> new DiskRecord.Syncs(it.time() / 1_000_000, it.count()))
-              .toList();
-      List<PowerLoss> lost =
-          losses.stream().filter(it -> it.node().equals(disk.node())).map(it -> it.loss()).toList();
-      records.put(
-          disk.node(), new DiskRecord(synced, lost, List.of(), disk.unmodelled(), List.of()));
-    }
-    Map<String, String> refusing =
-        refusing(evidence.all(MissingNode.class), evidence.all(FaultOutcome.class));
-    return new DiskFindings(true, records, refusing, managed.get().problem());
+    return evidence
+        .last(ManagedDisks.class)
+        .map(
+            managed ->
+                new DiskFindings(
+                    true,
+                    evidence.all(SupervisedDisk.class),
+                    evidence.all(Syncs.class),
+                    evidence.all(Loss.class),
+                    refusing(evidence.all(MissingNode.class), evidence.all(FaultOutcome.class)),
+                    managed.problem()))
+        .orElse(NONE);
   }
 
   /** Returns the last output of each node that has exited after a fault changed its files. */
@@ -89,23 +86,21 @@ public record DiskFindings(
    */
   boolean isUnrecoverable(int nodes, List<FaultOutcome> faults) {
     return refusing.size() == nodes
-        && problem.isEmpty()
-        && records.values().stream().allMatch(record -> record.unmodelled().isEmpty())
+        && doubt().isEmpty()
         && faults.stream()
             .filter(FaultOutcome::hasActed)
             .noneMatch(fault -> fault.has(Impact.DAMAGES));
   }
 
   /** Returns the pairs of a time in milliseconds and a number of syncs, by node. */
-  public Map<String, Object> syncs() {
-    Map<String, Object> syncs = new LinkedHashMap<>();
-    records.forEach(
-        (node, record) ->
-            syncs.put(
-                node,
-                record.syncs().stream()
-                    .map(each -> List.of(each.atMillis(), (long) each.count()))
-                    .toList()));
+  public Map<String, List<List<Long>>> syncs() {
+    Map<String, List<List<Long>>> syncs = new LinkedHashMap<>();
+    supervised.forEach(it -> syncs.put(it.node(), new ArrayList<>()));
+    for (Syncs it : synced) {
+      syncs
+          .computeIfAbsent(it.node(), _ -> new ArrayList<>())
+          .add(List.of(it.time() / 1_000_000, (long) it.count()));
+    }
     return syncs;
   }
 
@@ -113,21 +108,20 @@ public record DiskFindings(
   public Map<String, PowerLoss> losses(FaultSpan fault) {
     Map<String, PowerLoss> losses = new LinkedHashMap<>();
     long rounding = TimeUnit.MILLISECONDS.toNanos(ROUNDING_MILLIS);
-    for (String node : records.keySet()) {
-      if (fault.has(Impact.DROPS_UNSYNCED) && fault.victims().contains(node)) {
-        records.get(node).losses().stream()
-            .filter(loss -> fault.overlaps(nanos(loss) - rounding, nanos(loss)))
-            .findFirst()
-            .filter(loss -> !loss.droppedNothing())
-            .ifPresent(loss -> losses.put(node, loss));
+    for (Loss it : lost) {
+      if (fault.has(Impact.DROPS_UNSYNCED)
+          && fault.victims().contains(it.node())
+          && fault.overlaps(nanos(it.loss()) - rounding, nanos(it.loss()))) {
+        losses.putIfAbsent(it.node(), it.loss());
       }
     }
+    losses.values().removeIf(PowerLoss::droppedNothing);
     return losses;
   }
 
   /** Returns the losses of all nodes. */
   public List<PowerLoss> losses() {
-    return records.values().stream().flatMap(record -> record.losses().stream()).toList();
+    return lost.stream().map(Loss::loss).toList();
   }
 
   long lastLossNanos() {
@@ -136,10 +130,10 @@ public record DiskFindings(
 
   /** Returns why the faults of the disks prove less than they should, if so. */
   Optional<Doubt> doubt() {
-    for (String node : records.keySet()) {
-      List<String> reasons = records.get(node).unmodelled();
-      if (!reasons.isEmpty()) {
-        return Optional.of(new Doubt.IncompleteLoss(Optional.of(node), reasons.getFirst()));
+    for (SupervisedDisk it : supervised) {
+      if (!it.unmodelled().isEmpty()) {
+        return Optional.of(
+            new Doubt.IncompleteLoss(Optional.of(it.node()), it.unmodelled().getFirst()));
       }
     }
     return problem.isEmpty()

@@ -128,11 +128,18 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     if (!exited.isEmpty()) {
       return events;
     }
-    for (MissingNode it : missing()) {
-      events.add(new Story.Missing(it.time(), it.node(), !it.hasExited(), lastUpNanos(it.node())));
+    // A run that has ended early did not wait for its nodes to start.
+    Recovery.Healed healed = facts.evidence().last(Recovery.Healed.class).orElse(null);
+    if (healed == null || healed.recovery().succeeded()) {
+      return events;
     }
-    if (missing().isEmpty() && failedRecovery().isPresent()) {
-      Recovery.Healed healed = facts.evidence().last(Recovery.Healed.class).orElseThrow();
+    for (MissingNode it : facts.evidence().all(MissingNode.class)) {
+      if (!it.isExcused() && !it.isUnreachable()) {
+        events.add(
+            new Story.Missing(it.time(), it.node(), !it.hasExited(), lastUpNanos(it.node())));
+      }
+    }
+    if (events.isEmpty()) {
       long waited = TimeUnit.MILLISECONDS.toNanos(healed.recovery().millis());
       events.add(new Story.GaveUp(healed.time() + waited, healed.recovery()));
     }
@@ -142,30 +149,18 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
   /** Returns the nodes that exited for good, stopped answering, or stayed behind. */
   List<String> unrecovered() {
     Set<String> nodes = new LinkedHashSet<>();
-    facts.evidence().all(Exit.class).stream()
-        .filter(it -> !it.isRestarted())
-        .forEach(it -> nodes.add(it.node()));
-    if (nodes.isEmpty()) {
-      missing().forEach(it -> nodes.add(it.node()));
-    }
-    if (nodes.isEmpty() && failedRecovery().isPresent()) {
-      // If the system serves, only the node that its recovery waited for has failed.
-      Recovery failed = failedRecovery().get();
-      Optional<String> awaited = failed.obstacle().orElseThrow().node();
-      nodes.addAll(failed.isServing() ? awaited.stream().toList() : facts.timeline().nodes());
+    for (Event event : nodes()) {
+      if (event instanceof Story.Exited it) {
+        nodes.add(it.exit().node());
+      } else if (event instanceof Story.Missing it) {
+        nodes.add(it.node());
+      } else if (event instanceof Story.GaveUp(_, Recovery failed)) {
+        // If the system serves, only the node that its recovery waited for has failed.
+        Optional<String> awaited = failed.obstacle().orElseThrow().node();
+        nodes.addAll(failed.isServing() ? awaited.stream().toList() : facts.timeline().nodes());
+      }
     }
     return List.copyOf(nodes);
-  }
-
-  /** A run that has ended early did not wait for its nodes to start. */
-  private List<MissingNode> missing() {
-    return facts.evidence().all(MissingNode.class).stream()
-        .filter(it -> !it.isExcused() && !it.isUnreachable() && failedRecovery().isPresent())
-        .toList();
-  }
-
-  private Optional<Recovery> failedRecovery() {
-    return facts.recovery().filter(it -> !it.succeeded());
   }
 
   private long lastUpNanos(String node) {

@@ -21,36 +21,28 @@ public final class RaftText {
 
   public static final String NONE = "-";
 
+  /** The paper's name of a rule, or ours if it has none, and the section that states it. */
+  private record Source(String name, String section) {}
+
   private RaftText() {}
 
-  /** Returns the paper's name of a rule, or ours if it has none. */
-  static String name(RaftRule rule) {
+  private static Source source(RaftRule rule) {
     return switch (rule) {
-      case ELECTION_SAFETY -> "Election Safety";
-      case LEADER_COMPLETENESS -> "Leader Completeness";
-      case STATE_MACHINE_SAFETY -> "State Machine Safety";
-      case RISING_TERMS -> "Rising Terms";
-      case ONE_VOTE_PER_TERM -> "One Vote per Term";
-      case DURABLE_COMMITS -> "Durable Commits";
-      case MAJORITY_OF_VOTES -> "Majority of Votes";
-      case LOG_MATCHING -> "Log Matching";
-    };
-  }
-
-  private static String section(RaftRule rule) {
-    return switch (rule) {
-      case RISING_TERMS -> "5.1";
-      case ELECTION_SAFETY, ONE_VOTE_PER_TERM, MAJORITY_OF_VOTES -> "5.2";
-      case DURABLE_COMMITS, LOG_MATCHING -> "5.3";
-      case LEADER_COMPLETENESS -> "5.4";
-      case STATE_MACHINE_SAFETY -> "5.4.3";
+      case ELECTION_SAFETY -> new Source("Election Safety", "5.2");
+      case LEADER_COMPLETENESS -> new Source("Leader Completeness", "5.4");
+      case STATE_MACHINE_SAFETY -> new Source("State Machine Safety", "5.4.3");
+      case RISING_TERMS -> new Source("Rising Terms", "5.1");
+      case ONE_VOTE_PER_TERM -> new Source("One Vote per Term", "5.2");
+      case DURABLE_COMMITS -> new Source("Durable Commits", "5.3");
+      case MAJORITY_OF_VOTES -> new Source("Majority of Votes", "5.2");
+      case LOG_MATCHING -> new Source("Log Matching", "5.3");
     };
   }
 
   /** Returns what was wrong and which rule forbids it, without a full stop. */
   public static Sentence finding(Contradiction breach) {
-    return clause(breach)
-        .plus(" (%s, section %s of the Raft paper)", name(breach.rule()), section(breach.rule()));
+    Source rule = source(breach.rule());
+    return clause(breach).plus(" (%s, section %s of the Raft paper)", rule.name(), rule.section());
   }
 
   /** Returns what a run has shown without proving it, or why it has checked no terms. */
@@ -235,7 +227,8 @@ public final class RaftText {
       sentences.add("After a node may have lost its data, a run checked only that terms rise.");
     }
     of.suspected()
-        .map(it -> "An answer seemed to break " + name(it) + ", but no further one confirmed that.")
+        .map(it -> source(it).name())
+        .map(it -> "An answer seemed to break " + it + ", but no further one confirmed that.")
         .ifPresent(sentences::add);
     sentences.addAll(of.notes());
     return sentences;
@@ -265,7 +258,7 @@ public final class RaftText {
   }
 
   private static List<String> names(List<RaftRule> rules) {
-    return rules.stream().map(RaftText::name).toList();
+    return rules.stream().map(it -> source(it).name()).toList();
   }
 
   /** Returns the coverage for programs. The names are stable. */

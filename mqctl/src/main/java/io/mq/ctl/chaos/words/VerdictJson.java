@@ -14,7 +14,6 @@ import io.mq.ctl.chaos.judge.ServiceErrors;
 import io.mq.ctl.os.disk.PowerLoss;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.json.Json;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +69,9 @@ public final class VerdictJson {
     map.put("operations", (long) facts.operations().size());
     map.put("faults", facts.effectiveFaults());
     map.put("network_faults", facts.counted().stream().map(VerdictJson::traffic).toList());
-    map.put("disk_losses", losses(facts.disks()));
+    map.put(
+        "disk_losses",
+        facts.disks().lost().stream().map(it -> loss(it.node(), it.loss())).toList());
     map.put(
         "exits", facts.evidence().all(Exit.class).stream().map(it -> exit(it, wording)).toList());
     map.put(
@@ -117,21 +118,21 @@ public final class VerdictJson {
         "last_lines", exit.lastLines());
   }
 
-  private static List<Map<String, Object>> losses(DiskFindings disks) {
-    List<Map<String, Object>> maps = new ArrayList<>();
-    for (String node : disks.records().keySet()) {
-      for (PowerLoss loss : disks.records().get(node).losses()) {
-        maps.add(
-            Json.object(
-                "node", node,
-                "time", DiskFindings.nanos(loss),
-                "cause", loss.cause(),
-                "bytes", loss.bytes(),
-                "names", (long) loss.names(),
-                "files", loss.listed().stream().map(PowerLoss.File::name).toList(),
-                "explanation", loss.describe(node)));
-      }
-    }
-    return maps;
+  private static Map<String, Object> loss(String node, PowerLoss loss) {
+    return Json.object(
+        "node",
+        node,
+        "time",
+        DiskFindings.nanos(loss),
+        "cause",
+        loss.cause(),
+        "bytes",
+        loss.bytes(),
+        "names",
+        (long) loss.names(),
+        "files",
+        loss.listed().stream().map(PowerLoss.File::name).toList(),
+        "explanation",
+        loss.describe(node));
   }
 }

@@ -115,7 +115,7 @@ public record RunResult(
   /** Writes the files that follow from the verdict, with the arguments that repeat the run. */
   public RunResult save(Map<String, Object> arguments) throws IOException {
     DiskFindings disks = verdict.facts().disks();
-    if (!disks.records().isEmpty()) {
+    if (!disks.supervised().isEmpty()) {
       Files.writeString(folder.syncs(), Json.write(disks.syncs()) + "\n");
     }
     if (story.isPresent()) {
