@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.events;
 
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.support.Escape;
+import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.Frame;
 import io.mq.shared.json.Json;
 import java.util.List;
@@ -130,11 +131,7 @@ public record SeenFailure(
 
   /** Returns a text such as {@code test_order} or {@code the test}. */
   public String subject() {
-    int more = cases.size() - MAX_NAMED;
-    if (more > 0) {
-      return String.join(", ", cases.subList(0, MAX_NAMED)) + " and " + more + " more";
-    }
-    return cases.isEmpty() ? "the test" : String.join(", ", cases);
+    return cases.isEmpty() ? "the test" : Excerpt.some(cases, MAX_NAMED);
   }
 
   /** Returns the quote for a sentence. */

@@ -30,6 +30,7 @@ import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,15 +41,16 @@ import java.util.function.Consumer;
  */
 public final class Testbed implements AutoCloseable {
 
-  private record Variables(List<String> ofTests, List<String> names) {}
-
   private final SystemUnderTest system;
   private final Optional<Cluster> cluster;
   private final Optional<ClusterTests> tests;
   private final List<String> texts;
   private final Runnable remove;
   private final UsualErrors usualErrors = new UsualErrors();
-  private Optional<Variables> lastVariables = Optional.empty();
+
+  /** The trials of a search run the same programs, which may be large. */
+  private final Map<Optional<TestPlan>, List<String>> variablesByTests = new HashMap<>();
+
   private boolean wasUsed;
   private boolean isUnharmed = true;
 
@@ -99,7 +101,8 @@ public final class Testbed implements AutoCloseable {
     isUnharmed &= schedule.faults().isEmpty();
     wasUsed = true;
     RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
-    List<String> variables = variablesOf(trial);
+    List<String> variables =
+        variablesByTests.computeIfAbsent(trial.driver().tests(), _ -> usedVariables(trial, texts));
     List<String> needed =
         new ArrayList<>(UsedVariables.needed(texts, composeFiles(trial), variables));
     if (trial.system() instanceof Subject.FromFile from) {
@@ -126,15 +129,6 @@ public final class Testbed implements AutoCloseable {
       Thread.currentThread().interrupt(); // The violation is still worth reporting.
     }
     return saved;
-  }
-
-  /** The trials of a search run the same programs, which may be large. */
-  private List<String> variablesOf(Trial trial) {
-    List<String> ofTests = trial.driver().tests().map(TestPlan::texts).orElse(List.of());
-    if (lastVariables.filter(it -> it.ofTests().equals(ofTests)).isEmpty()) {
-      lastVariables = Optional.of(new Variables(ofTests, usedVariables(trial, texts)));
-    }
-    return lastVariables.orElseThrow().names();
   }
 
   static List<String> usedVariables(Trial trial, List<String> textsOfNodes) {

@@ -31,6 +31,10 @@ final class AssertionFile {
   /** So many of the last bytes that were read must be unchanged to continue after them. */
   private static final int MAX_SEAM_BYTES = 64 * 1024;
 
+  /** A string of JSON, which may lack its end, or else a word between the signs of JSON. */
+  private static final Pattern TOKEN =
+      Pattern.compile("(?s)\"(?:[^\"\\\\]++|\\\\.)*+\"?|([^\\x00-\\x20{}\\[\\]:,\"\\\\]++)");
+
   private static final Pattern PLAIN =
       Pattern.compile(
           "true|false|null|-?(0|[1-9][0-9]{0,17})(\\.[0-9]{1,30})?([eE][-+]?[0-9]{1,2})?");
@@ -147,28 +151,9 @@ final class AssertionFile {
    * NaN}, {@code -Infinity} and {@code 1e999}, which SDKs copy into the details of an assertion.
    */
   private static String withPlainNumbers(String line) {
-    StringBuilder plain = new StringBuilder();
-    int at = 0;
-    while (at < line.length()) {
-      int end = at + 1;
-      if (line.charAt(at) == '"') {
-        while (end < line.length() && line.charAt(end) != '"') {
-          end += line.charAt(end) == '\\' ? 2 : 1;
-        }
-        end = Math.min(end + 1, line.length());
-      }
-      while (isInWord(line.charAt(at)) && end < line.length() && isInWord(line.charAt(end))) {
-        end++;
-      }
-      String token = line.substring(at, end);
-      boolean isForeign = isInWord(line.charAt(at)) && !PLAIN.matcher(token).matches();
-      plain.append(isForeign ? '"' + token + '"' : token);
-      at = end;
-    }
-    return plain.toString();
-  }
-
-  private static boolean isInWord(char c) {
-    return c > ' ' && "{}[]:,\"\\".indexOf(c) < 0;
+    return TOKEN
+        .matcher(line)
+        .replaceAll(
+            it -> it.group(1) == null || PLAIN.matcher(it.group()).matches() ? "$0" : "\"$0\"");
   }
 }

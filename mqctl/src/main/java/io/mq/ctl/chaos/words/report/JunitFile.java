@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import javax.xml.stream.XMLOutputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
@@ -37,6 +38,9 @@ public final class JunitFile {
 
   /** With more cases, the file is rewritten only once a second. */
   private static final int FEW_CASES = 100;
+
+  private static final Pattern NOT_IN_XML =
+      Pattern.compile("[\\p{Cc}\\p{Cs}\\x{FFFE}\\x{FFFF}&&[^\\n\\t]]");
 
   /** The result of a case. A doubt is an error, because a skipped test looks like a pass. */
   public enum Outcome {
@@ -62,15 +66,10 @@ public final class JunitFile {
 
     /** Returns the case of a finding. */
     public static Case of(String name, Finding finding, Duration time) {
-      return finding.accepted().isPresent()
-          ? new Case(
-              name, Outcome.ACCEPTED, "Accepted: " + finding.reason(), finding.details(), time)
-          : new Case(
-              name,
-              Outcome.valueOf(finding.status().name()),
-              finding.reason(),
-              finding.details(),
-              time);
+      boolean isAccepted = finding.accepted().isPresent();
+      Outcome outcome = isAccepted ? Outcome.ACCEPTED : Outcome.valueOf(finding.status().name());
+      String message = (isAccepted ? "Accepted: " : "") + finding.reason();
+      return new Case(name, outcome, message, finding.details(), time);
     }
 
     public Case skipped() {
@@ -262,15 +261,8 @@ public final class JunitFile {
   }
 
   private static String escaped(String text) {
-    StringBuilder escaped = new StringBuilder();
-    for (int c : text.codePoints().toArray()) {
-      boolean isControl = Character.isISOControl(c) && c != '\n' && c != '\t';
-      if (isControl || Character.getType(c) == Character.SURROGATE || c == 0xfffe || c == 0xffff) {
-        escaped.append("\\u%04x".formatted(c));
-      } else {
-        escaped.appendCodePoint(c);
-      }
-    }
-    return escaped.toString();
+    return NOT_IN_XML
+        .matcher(text)
+        .replaceAll(it -> "\\\\u%04x".formatted(it.group().codePointAt(0)));
   }
 }

@@ -2,14 +2,15 @@ package io.mq.ctl.chaos.drive.adapters.maelstrom;
 
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The services that Maelstrom offers to nodes: {@code lin-kv} is linearizable. {@code seq-kv} is
@@ -25,9 +26,6 @@ final class MaelstromServices {
 
   /** A written value, which may be null, with the time that decides between replicas. */
   private record Entry(Object value, long time) {}
-
-  /** What a request writes to its key, if anything, and the answer. */
-  private record Result(Optional<Entry> written, Map<String, Object> answer) {}
 
   private final Random random;
   private final Map<Object, Entry> linear = new HashMap<>();
@@ -58,9 +56,7 @@ final class MaelstromServices {
 
   private Map<String, Object> apply(JsonObject request, Map<Object, Entry> store) {
     Object key = request.fields().get("key");
-    Result result = execute(request, store.get(key));
-    result.written().ifPresent(entry -> store.put(key, entry));
-    return result.answer();
+    return execute(request, store.get(key), entry -> store.put(key, entry));
   }
 
   /**
@@ -73,20 +69,18 @@ final class MaelstromServices {
     long oldest = Math.max(lastVersion - MAX_VERSIONS + 1, seenVersions.getOrDefault(client, 0L));
     long seen = random.nextLong(oldest, lastVersion + 1);
     Entry old = at(versions, seen);
-    Result result = execute(request, old);
-    if (result
-        .written()
-        .filter(entry -> old == null || !Objects.equals(old.value(), entry.value()))
-        .isPresent()) {
-      result = execute(request, at(versions, lastVersion));
+    List<Entry> tried = new ArrayList<>();
+    Map<String, Object> answer = execute(request, old, tried::add);
+    if (tried.stream().anyMatch(it -> old == null || !Objects.equals(old.value(), it.value()))) {
+      Entry latest = at(versions, lastVersion);
       seen = ++lastVersion;
-      result.written().ifPresent(entry -> versions.put(lastVersion, entry));
+      answer = execute(request, latest, entry -> versions.put(lastVersion, entry));
       if (versions.size() > MAX_VERSIONS) {
         versions.pollFirstEntry();
       }
     }
     seenVersions.put(client, seen);
-    return result.answer();
+    return answer;
   }
 
   private static Entry at(NavigableMap<Long, Entry> versions, long version) {
@@ -108,22 +102,21 @@ final class MaelstromServices {
   }
 
   /** Executes a request on the entry of its key, which is null if there is none. */
-  private Result execute(JsonObject request, Entry found) {
+  private Map<String, Object> execute(JsonObject request, Entry found, Consumer<Entry> store) {
     String type = request.text("type", "");
     return switch (type) {
       case "read" ->
           found == null
               ? error(20, "key does not exist")
-              : new Result(
-                  Optional.empty(), Json.object("type", "read_ok", "value", found.value()));
-      case "write" -> written(request.fields().get("value"), "write_ok");
+              : Json.object("type", "read_ok", "value", found.value());
+      case "write" -> write(request.fields().get("value"), store, "write_ok");
       case "cas" -> {
         if (found == null && !request.truth("create_if_not_exists", false)) {
           yield error(20, "key does not exist");
         }
         Object from = request.fields().get("from");
         yield found == null || Objects.equals(found.value(), from)
-            ? written(request.fields().get("to"), "cas_ok")
+            ? write(request.fields().get("to"), store, "cas_ok")
             : error(
                 22, "current value " + Json.write(found.value()) + " is not " + Json.write(from));
       }
@@ -131,11 +124,12 @@ final class MaelstromServices {
     };
   }
 
-  private Result written(Object value, String type) {
-    return new Result(Optional.of(new Entry(value, ++writes)), Map.of("type", type));
+  private Map<String, Object> write(Object value, Consumer<Entry> store, String type) {
+    store.accept(new Entry(value, ++writes));
+    return Map.of("type", type);
   }
 
-  private static Result error(int code, String text) {
-    return new Result(Optional.empty(), Map.of("type", "error", "code", code, "text", text));
+  private static Map<String, Object> error(int code, String text) {
+    return Map.of("type", "error", "code", code, "text", text);
   }
 }
