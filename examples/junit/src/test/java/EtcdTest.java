@@ -38,7 +38,9 @@ class EtcdTest {
         .faults("partition")
         // A write at a cut-off node blocks its client, so it takes several to keep reading there.
         .options("--clients", "18")
-        .duration(Duration.ofSeconds(30))
+        // A stale read takes luck. With this limit, the run ends at its first violation.
+        .options("--back-within", "60s")
+        .duration(Duration.ofMinutes(5))
         .run()
         .assertViolation();
   }
