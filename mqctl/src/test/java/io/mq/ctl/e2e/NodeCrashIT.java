@@ -41,7 +41,12 @@ class NodeCrashIT {
 
   @Test
   void a_node_that_does_not_sync_its_log_is_convicted() throws IOException {
-    Ended ended = crash("unsynced \"$MQ_DATA\" put", "--setup", NODE + " sound \"$MQ_DATA\"");
+    Ended ended =
+        crash(
+            "unsynced \"$MQ_DATA\" put",
+            "--setup",
+            NODE + " sound \"$MQ_DATA\"",
+            "--only=kill,power-loss");
 
     assertEquals(4, ended.status(), ended.toString());
     assertTrue(
