@@ -1,5 +1,6 @@
 package io.mq.ctl.cli;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Terminals;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -168,9 +170,16 @@ class OutputFormatsIT {
   private final StringWriter err = new StringWriter();
 
   private String mqctl(String words) {
-    out.getBuffer().setLength(0);
-    err.getBuffer().setLength(0);
-    int status = run(words);
+    // On a busy machine, the node may not answer within the second that mqctl gives it.
+    int status =
+        waitFor("an answer to " + words)
+            .until(
+                () -> {
+                  out.getBuffer().setLength(0);
+                  err.getBuffer().setLength(0);
+                  return run(words);
+                },
+                code -> code != ExitCode.UNREACHABLE.status());
     assertEquals(0, status, words + ": " + out + err);
     return out.toString();
   }

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -29,7 +30,9 @@ class AdminPageIT {
 
       String blocked = reader.paste(setUp + blocks.get(1));
       assertTrue(blocked.contains("\"direction\":\"both\",\"peers\":[\"n2\"]"), blocked);
-      assertTrue(reader.type(mqctl + "fault list -o tsv").contains("block"));
+      waitFor("the block")
+          .untilAsserted(
+              () -> assertTrue(reader.type(mqctl + "fault list -o tsv").contains("block")));
 
       reader.paste(setUp + blocks.get(2));
       assertFalse(reader.type(mqctl + "fault list -o tsv").contains("block"));

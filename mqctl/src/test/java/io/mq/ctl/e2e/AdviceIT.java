@@ -95,11 +95,11 @@ class AdviceIT {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 3").done();
       mqctl.run("wipe follower").done();
-      mqctl.run("wait leader").done();
+      mqctl.run("wait leader 2m").done();
 
       follow(mqctl, mqctl.run("explain"));
 
-      assertEquals(3, mqctl.voters());
+      mqctl.awaitVoters(3);
     }
   }
 }

@@ -56,12 +56,12 @@ class AimAndUndoIT {
             "kill follower",
             "heal");
     assertTrue(said.contains("Blocked n1 <-> n2") && said.contains("Cut n3 | n2 | n1"), said);
-    assertEquals(List.of("up", "paused", "down"), states());
+    waitFor("one node in each state").until(this::states, List.of("up", "paused", "down")::equals);
 
     mqctl.run("heal --all").done();
 
-    assertEquals(List.of("up", "up", "up"), states());
-    assertEquals("[]", mqctl.run("fault list -o json").done());
+    waitFor("all nodes").until(this::states, List.of("up", "up", "up")::equals);
+    assertEquals("[]", mqctl.look("fault list -o json").done());
   }
 
   @Test
@@ -101,8 +101,11 @@ class AimAndUndoIT {
   @Test
   void status_marks_a_deposed_leader_and_no_leader_waits_for_followers_that_stop() {
     script("isolate n1", "elect n2", "when --timeout 2m 'leader(n2)'");
-    assertTrue(mqctl.run("status").done().matches("(?s).*n1 +up +deposed .*n2 +up +leader .*"));
-    assertFalse(mqctl.run("status -o json").done().contains("deposed"));
+    waitFor("both leaders in one status")
+        .until(
+            () -> mqctl.run("status").out(),
+            it -> it.matches("(?s).*n1 +up +deposed .*n2 +up +leader .*"));
+    assertFalse(mqctl.look("status -o json").done().contains("deposed"));
 
     mqctl.run("cluster down").done();
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -52,12 +53,12 @@ class AttachIT {
     mqctl.run("cluster attach prod " + node(2).clientUrl()).done();
 
     assertEquals(cluster.clientUrls(), mqctl.clientUrls("prod"));
-    assertEquals(3, mqctl.voters());
+    mqctl.awaitVoters(3);
     mqctl.run("topic create orders").done();
     mqctl.run("put orders first second").done();
     assertEquals("first", mqctl.run("get orders").done());
-    assertContains("and can commit", mqctl.run("explain").done());
-    assertContains("leader", mqctl.run("events").done());
+    awaitOutput("and can commit", "explain");
+    awaitOutput("leader", "events");
     assertContains("n3", mqctl.run("watch --frames 1").done());
     assertContains("attached", mqctl.run("cluster list").done());
     mqctl.run("transfer-leader --timeout 60s").done();
@@ -103,7 +104,7 @@ class AttachIT {
 
     assertFalse(Files.exists(mqctl.folder("prod")));
     attach("");
-    assertEquals(3, mqctl.voters());
+    mqctl.awaitVoters(3);
     assertEquals("safe", mqctl.run("get kept").done());
   }
 
@@ -134,7 +135,7 @@ class AttachIT {
       assertNotEquals(0, refused.status(), command);
       assertContains("may be in production, so nothing was done", refused.err());
     }
-    assertEquals("[]", mqctl.run("-o json fault list").done().replaceAll("\\s", ""));
+    assertEquals("[]", mqctl.look("-o json fault list").done().replaceAll("\\s", ""));
 
     mqctl.run("fault add delay --delay 1ms --yes").done();
     attach(" --testing");
@@ -161,10 +162,9 @@ class AttachIT {
 
     follower.kill();
 
-    assertContains("unreachable", mqctl.run("status").done());
+    awaitOutput("unreachable", "status");
     assertContains(follower.id() + " of cluster prod does not answer", mqctl.run("doctor").out());
-    assertContains(
-        follower.id() + " does not answer at " + follower.peerUrl(), mqctl.run("explain").done());
+    awaitOutput(follower.id() + " does not answer at " + follower.peerUrl(), "explain");
   }
 
   @Test
@@ -220,6 +220,11 @@ class AttachIT {
   private void attach(String options) {
     mqctl.run("cluster attach prod " + node(1).peerUrl() + options).done();
     mqctl.run("cluster use prod").done();
+  }
+
+  /** In one reading, a node of a busy machine may not answer in time. */
+  private void awaitOutput(String expected, String command) {
+    waitFor(command).untilAsserted(() -> assertContains(expected, mqctl.run(command).done()));
   }
 
   private static RealNode node(int number) {

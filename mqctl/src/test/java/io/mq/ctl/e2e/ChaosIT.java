@@ -403,7 +403,7 @@ class ChaosIT {
     waitFor("no fault")
         .atMost(limit)
         .until(() -> faultsByNode(mqctl), List.of("0", "0", "0")::equals);
-    mqctl.run("wait leader").done();
+    mqctl.run("wait leader 2m").done();
   }
 
   private static boolean isCut(Tool mqctl) {

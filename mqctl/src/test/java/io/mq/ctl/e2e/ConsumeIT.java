@@ -166,7 +166,10 @@ class ConsumeIT {
   void given_a_restart_of_the_cluster_then_it_ends_when_there_is_a_leader() {
     mqctl.run("cluster restart").done();
 
-    mqctl.run("status").done();
+    // A node that has just started may be too slow for one reading.
+    waitFor("an answer of each node")
+        .until(() -> mqctl.run("status"), it -> !it.out().contains("silent"))
+        .done();
   }
 
   @Test

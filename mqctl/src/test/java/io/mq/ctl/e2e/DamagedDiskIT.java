@@ -38,6 +38,7 @@ class DamagedDiskIT {
       MqSession session = client.session();
       assertEquals(new Outcome.Done<>(true), session.createTopic(TOPIC));
       put(session, 60);
+      cluster.awaitConvergence(); // A follower may not have the message yet that is to be damaged.
       RealNode victim = follower(cluster);
       victim.kill();
       put(session, 10);

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -104,7 +105,7 @@ class DeletionIT {
     if (saved.contains("startTicks")) { // Other systems do not derive start times from the clock.
       for (String text : List.of(stepped, stepped.replace("startTicks", "unknownBefore"))) {
         Files.writeString(state, text);
-        assertEquals(1, mqctl.voters(), text);
+        waitFor("the node").untilAsserted(() -> assertEquals(1, mqctl.voters(), text));
       }
     }
 

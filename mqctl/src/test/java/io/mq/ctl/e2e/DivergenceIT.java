@@ -50,7 +50,7 @@ class DivergenceIT {
               aside.toString());
       assertTrue(Files.exists(backup), saved.toString());
       assertTrue(Files.readString(backup, ISO_8859_1).contains("odd-one-out"));
-      assertEquals(3, mqctl.voters());
+      mqctl.awaitVoters(3);
       assertFalse(mqctl.run("status").toString().contains("diverged"));
       assertEquals("common", mqctl.run("get t").done());
       assertEquals("later", mqctl.run("get t").done());
@@ -64,13 +64,13 @@ class DivergenceIT {
       awaitStatus(mqctl, "n1 has diverged");
       awaitStatus(mqctl, "n2 has diverged");
       assertEquals(3, mqctl.run("status").status());
-      Tool.Ended explained = mqctl.run("explain");
-      assertTrue(explained.out().contains("those of n1 n2 differ"), explained.toString());
+      waitFor("the explanation")
+          .until(() -> mqctl.run("explain").out(), it -> it.contains("those of n1 n2 differ"));
 
       mqctl.run("node rejoin n2").done();
 
       assertEquals("right", mqctl.run("get t").done());
-      assertEquals(2, mqctl.voters());
+      mqctl.awaitVoters(2);
     }
   }
 

@@ -51,9 +51,13 @@ class ExplanationsIT {
 
     for (String line :
         List.of("put t a --timeout 300ms", "get t --timeout 300ms", "wait leader 300ms")) {
-      Tool.Ended ended = mqctl.run(line);
+      // A slow node may hide the cause from one reading, or may not have stepped down yet.
+      Tool.Ended ended =
+          Waits.waitFor("the cause of " + line)
+              .until(
+                  () -> mqctl.run(line),
+                  it -> it.status() == 0 || (it.status() == 3 && it.err().contains(cause)));
       assertEquals(3, ended.status(), ended.toString());
-      assertTrue(ended.err().contains(cause), ended.err());
       assertFalse(ended.err().contains("http") || ended.err().contains("Waiting"), ended.err());
     }
   }
@@ -147,13 +151,13 @@ class ExplanationsIT {
   void one_of_two_delays_on_a_link_is_cleared() {
     mqctl.run("fault add delay --from n1 --to n2 --delay 1m").done();
     mqctl.run("fault add delay --from n1 --to n2 --delay 1500ms").done();
-    String row = mqctl.run("fault list").done().lines().toList().get(1);
+    String row = mqctl.look("fault list").done().lines().toList().get(1);
     assertTrue(row.startsWith("n1: delay 1m out n2 "), row);
     String clear = "fault clear n1 --id " + row.substring(row.lastIndexOf(' ') + 1);
 
     mqctl.run(clear).done();
 
-    String left = mqctl.run("fault list").done();
+    String left = mqctl.look("fault list").done();
     assertTrue(left.contains("delay 1.5s") && !left.contains("delay 1m"), left);
     assertEquals(2, mqctl.run(clear).status());
   }

@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.shared.client.NoResponseException;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.Effect.Delay;
 import io.mq.shared.fault.FaultJson.Renewal;
@@ -19,6 +20,7 @@ import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,7 +59,8 @@ class FaultApiContractIT {
         assertEquals(List.of("f2", "f3"), ids(admin.addFaults(node, List.of(block, block))));
         assertEquals(
             List.of("f2"),
-            ids(admin.renewFaults(node, new Renewal(List.of("f2", "f9"), LEASE_MILLIS))));
+            awaitIds(
+                () -> admin.renewFaults(node, new Renewal(List.of("f2", "f9"), LEASE_MILLIS))));
 
         assertTrue(admin.clearFault(node, "f1").getFirst().evidence().orElseThrow().hasActed());
         assertEquals(List.of(), admin.clearFault(node, "f1"));
@@ -65,12 +68,18 @@ class FaultApiContractIT {
         assertThrows(
             IOException.class,
             () -> admin.addFaults(node, List.of(delay, block.between(List.of(new NodeId(9))))));
-        assertEquals(List.of("f2", "f3"), ids(admin.faults(node)));
+        assertEquals(List.of("f2", "f3"), awaitIds(() -> admin.faults(node)));
 
         assertEquals(List.of("f2", "f3"), ids(admin.clearFaults(node)));
-        assertEquals(List.of(), admin.faults(node));
+        assertEquals(List.of(), awaitIds(() -> admin.faults(node)));
       }
     }
+  }
+
+  /** Reads and renewals time out after a second, because their callers repeat them. */
+  private static List<String> awaitIds(Callable<List<FaultView>> request) {
+    return ids(
+        waitFor("an answer").ignoreException(NoResponseException.class).until(request, _ -> true));
   }
 
   private static List<String> ids(List<FaultView> faults) {

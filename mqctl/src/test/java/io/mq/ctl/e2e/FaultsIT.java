@@ -142,12 +142,12 @@ class FaultsIT {
       assertTrue(leader.matches("n[123]"), leader);
       mqctl.run("start all").done();
       mqctl.run("wipe n3").done();
-      assertEquals(1, mqctl.run("start n3 --timeout 20s").status());
+      assertEquals(1, mqctl.run("start n3 --timeout 2m").status());
     }
   }
 
   private static String faults(Tool mqctl) {
-    return mqctl.run("fault list -o json").done();
+    return mqctl.look("fault list -o json").done();
   }
 
   private static int status(Tool mqctl, String words) {

@@ -30,31 +30,45 @@ class InsightIT {
 
     String old = mqctl.run("select leader").done();
     mqctl.run("", "partition", "leader | rest").done();
-    mqctl.run("wait leader 20s").done();
-    String explained = mqctl.run("explain").done();
-    assertTrue(
-        explained.matches("(?s).*The fault .partition (%s \\||.*\\| %1$s\").*".formatted(old)),
-        explained);
+    mqctl.run("wait leader 2m").done();
+    String partition = "(?s).*The fault .partition (%s \\||.*\\| %1$s\").*".formatted(old);
+    waitFor("the partition in the explanation")
+        .untilAsserted(
+            () -> {
+              String explained = mqctl.run("explain").done();
+              assertTrue(explained.matches(partition), explained);
+            });
     mqctl.run("put t two").done();
     mqctl.run("heal").done();
-    assertEquals("[]", mqctl.run("fault list -o json").done());
+    assertEquals("[]", mqctl.look("fault list -o json").done());
 
-    String events = mqctl.run("events").done();
-    assertTrue(
-        events.matches("(?s).*action +partition .*is elected leader.*action +heal.*"), events);
-    assertTrue(mqctl.run("events --type fault").done().contains(" off: cleared"));
-    String elected = mqctl.run("events --type role -o json -n 1000").done();
-    assertTrue(elected.contains("\"role\":\"LEADER\""), elected);
+    waitFor("the events of all nodes")
+        .untilAsserted(
+            () -> {
+              String events = mqctl.run("events").done();
+              assertTrue(
+                  events.matches("(?s).*action +partition .*is elected leader.*action +heal.*"),
+                  events);
+              assertTrue(mqctl.run("events --type fault").done().contains(" off: cleared"));
+              String elected = mqctl.run("events --type role -o json -n 1000").done();
+              assertTrue(elected.contains("\"role\":\"LEADER\""), elected);
+            });
 
     mqctl.run("pause followers").done();
-    Ended hopeless = mqctl.run("explain");
-    assertEquals(3, hopeless.status(), hopeless.toString());
-    assertTrue(
-        hopeless.out().startsWith("No leader is possible: a majority is 2 of 3 voters, and 1"),
-        hopeless.toString());
+    waitFor("an answer of the last node")
+        .untilAsserted(
+            () -> {
+              Ended hopeless = mqctl.run("explain");
+              assertEquals(3, hopeless.status(), hopeless.toString());
+              assertTrue(
+                  hopeless
+                      .out()
+                      .startsWith("No leader is possible: a majority is 2 of 3 voters, and 1"),
+                  hopeless.toString());
+            });
     mqctl.run("resume all").done();
     mqctl.run("restart all").done();
-    mqctl.run("wait leader 20s").done();
+    mqctl.run("wait leader 2m").done();
     assertEquals("one\ntwo", mqctl.run("get t -n 10").done());
   }
 

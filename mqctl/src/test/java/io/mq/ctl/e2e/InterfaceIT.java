@@ -33,7 +33,10 @@ class InterfaceIT {
       declared.addJavaApi();
     }
     try (Tool mqctl = new Tool()) {
-      new ObservedInterface(mqctl, found).add(mqctl::run, Tool.root().resolve("mqnode/bin/mqnode"));
+      // A reading that the node has not answered in time would lack its fields.
+      ObservedInterface.Commands answered =
+          words -> words.contains(" chaos ") ? mqctl.run(words) : mqctl.look(words);
+      new ObservedInterface(mqctl, found).add(answered, Tool.root().resolve("mqnode/bin/mqnode"));
     }
 
     List<String> gone = new ArrayList<>(Files.readAllLines(LIST));

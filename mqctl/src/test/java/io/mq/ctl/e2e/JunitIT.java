@@ -79,7 +79,10 @@ class JunitIT {
       try (Fault cut = cluster.partition("leader | rest")) {
         Node old = cut.nodes().getFirst();
         try (Fault _ = cluster.clockJump(Duration.ofSeconds(2), "all")) {
-          waitFor("another leader").until(() -> !cluster.node("leader").equals(old));
+          // mqctl waits only briefly for an election, and then says that there is no leader.
+          waitFor("another leader")
+              .ignoreException(MqException.class)
+              .until(() -> !cluster.node("leader").equals(old));
         }
         String faults = cluster.mqctl("fault", "list", "-o", "tsv");
         assertTrue(faults.contains("block") && !faults.contains("clock"), faults);

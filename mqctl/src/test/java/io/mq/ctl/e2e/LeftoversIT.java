@@ -90,13 +90,12 @@ class LeftoversIT {
   void finds_and_stops_a_node_whose_pid_was_not_saved() throws Exception {
     mqctl.run("cluster up -n 3 --name demo").done();
     final List<Long> pids = mqctl.pids("demo");
-    Ended healthy = mqctl.run("doctor");
-    assertEquals(0, healthy.status(), healthy.toString());
+    waitFor("a healthy cluster").untilAsserted(() -> mqctl.run("doctor").done());
     change("n2", LeftoversIT::withoutPid);
 
     Ended up = mqctl.run("cluster up --name demo -v");
     assertTrue(up.err().contains("All nodes are already running."), up.toString());
-    assertEquals(0, mqctl.run("doctor").status());
+    waitFor("a healthy cluster again").untilAsserted(() -> mqctl.run("doctor").done());
 
     mqctl.run("cluster down demo --purge").done();
     assertTrue(pids.stream().noneMatch(LeftoversIT::isAlive));

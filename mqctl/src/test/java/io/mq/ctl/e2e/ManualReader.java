@@ -89,7 +89,7 @@ public final class ManualReader implements AutoCloseable {
     }
     found.put("settings and pids", mqctl.written("default").fields());
     for (String look : List.of("cluster use", "topic list", "peek orders", "fault list")) {
-      found.put(look, mqctl.run("-o tsv " + look).done());
+      found.put(look, mqctl.look("-o tsv " + look).done());
     }
     return found;
   }

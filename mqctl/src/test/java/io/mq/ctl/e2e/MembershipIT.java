@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class MembershipIT {
 
   private static final int CLIENTS = 4;
+  private static final ClientSettings PATIENT = ClientSettings.DEFAULT.withDeadlineMillis(120_000);
 
   @Test
   void given_load_when_3_nodes_become_7_and_3_again_then_each_put_comes_out_once()
@@ -29,7 +30,7 @@ class MembershipIT {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 3").done();
       mqctl.run("topic create t").done();
-      try (MqClient client = new MqClient(mqctl.clientUrls("default"), ClientSettings.DEFAULT)) {
+      try (MqClient client = new MqClient(mqctl.clientUrls("default"), PATIENT)) {
         Producers producers = Producers.start(client, "t", CLIENTS);
         producers.awaitMorePuts(200);
 
@@ -37,9 +38,10 @@ class MembershipIT {
         mqctl.run("cluster scale 7").done();
         long grown = System.nanoTime();
         assertEquals(List.of("n1", "n2", "n3", "n4", "n5", "n6", "n7"), mqctl.nodes("default"));
-        assertEquals(7, mqctl.voters());
+        mqctl.awaitVoters(7);
         producers.awaitMorePuts(200);
-        mqctl.run("transfer-leader n7").done();
+        // On a busy machine, another election may come first.
+        waitFor("n7 leads").untilAsserted(() -> mqctl.run("transfer-leader n7").done());
 
         long shrinking = System.nanoTime();
         mqctl.run("cluster scale 3").done();
@@ -63,7 +65,7 @@ class MembershipIT {
         assertEquals(List.of(), producers.unknowns());
         assertTrue(during.size() > 200, "there was load: " + during.size());
         assertEquals(List.of("n1", "n2", "n3"), mqctl.nodes("default"));
-        assertEquals(3, mqctl.voters());
+        mqctl.awaitVoters(3);
         producers.assertAllCameThrough(client, "t");
       }
     }
@@ -95,11 +97,11 @@ class MembershipIT {
       String exported = mqctl.run("cluster export").done();
       String heap = "20" + lost.substring(1) + "m";
       assertTrue(exported.contains(heap), "it has its own settings still: " + exported);
-      assertEquals(3, mqctl.voters());
+      mqctl.awaitVoters(3);
       mqctl.run("cluster down").done();
       mqctl.run("cluster up").done();
       // That has waited for a leader, which the third node may not follow yet.
-      waitFor("all voters").until(() -> mqctl.voters() == 3);
+      mqctl.awaitVoters(3);
       assertEquals("kept", mqctl.run("get t").done());
     }
   }

@@ -112,7 +112,7 @@ class MessagesIT {
 
     List<String> left =
         mqctl
-            .run("fault list -o tsv")
+            .look("fault list -o tsv")
             .done()
             .lines()
             .skip(1)

@@ -44,7 +44,7 @@ class NewFaultIT {
 
       assertSays(2, "hops must be 1 to 4; got 9", mqctl.run("fault add satellite --hops 9"));
       mqctl.run("fault add satellite --hops 2 --from n1").done();
-      assertSays(0, "delay 80ms", mqctl.run("fault list"));
+      assertSays(0, "delay 80ms", mqctl.look("fault list"));
       mqctl.run("heal").done();
 
       assertSays(2, "hops must be 1 to 4; got 9", run(mqctl, 9));

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.junit.MqCluster;
@@ -28,7 +29,13 @@ class NodeNamesIT {
       for (Node node : cluster.start().nodes()) {
         URI list = URI.create("http://127.0.0.1:" + node.port() + "/?Action=ListQueues");
         HttpResponse<String> response =
-            http.send(HttpRequest.newBuilder(list).build(), HttpResponse.BodyHandlers.ofString());
+            waitFor("the end of an election")
+                .until(
+                    () ->
+                        http.send(
+                            HttpRequest.newBuilder(list).build(),
+                            HttpResponse.BodyHandlers.ofString()),
+                    it -> it.statusCode() != 503);
 
         assertEquals(200, response.statusCode(), response.body());
       }

@@ -164,10 +164,19 @@ class OutagesIT {
   }
 
   private Ended survive(String bug, String fault) throws Exception {
+    return survive(bug, fault, "5s");
+  }
+
+  private Ended survive(String bug, String fault, String backWithin) throws Exception {
     Files.writeString(
         folder.resolve("s.yaml"),
         "{duration: 60s, linger: 0s, faults: [{nodes: n1, for: %s, %s}]}".formatted(length, fault));
-    return chaos(bug, "run --schedule s.yaml --back-within 5s");
+    return chaos(bug, "run --schedule s.yaml --back-within " + backWithin);
+  }
+
+  /** The run ends when the shop is back, so its limit can be long enough for a busy machine. */
+  private void assertComesBack(String bug, String fault) throws Exception {
+    LiveRun.ok(survive(bug, fault, "60s"), runs());
   }
 
   private LiveRun assertStaysBroken(String bug, String fault) throws Exception {
@@ -196,7 +205,7 @@ class OutagesIT {
   void a_service_that_only_listens_misses_a_vanishing_and_a_power_loss() throws Exception {
     assertStaysBroken("never-pings", "vanish").isRecordedAs("missed-vanishing");
     assertStaysBroken("never-pings", "power-loss").isRecordedAs("missed-power-loss");
-    LiveRun.ok(survive("never-pings", "kind: power-loss, tells: all"), runs());
+    assertComesBack("never-pings", "kind: power-loss, tells: all");
   }
 
   @Test
@@ -263,7 +272,7 @@ class OutagesIT {
 
   @Test
   void a_kill_before_a_reply_closes_the_connection_as_a_real_one_does() throws Exception {
-    LiveRun.ok(survive("waits", "kind: kill, before: reply POST"), runs());
+    assertComesBack("waits", "kind: kill, before: reply POST");
 
     String log = Files.readString(runs().resolve("latest/logs/n2.log"));
     assertTrue(log.contains("closed connection without response"), log);

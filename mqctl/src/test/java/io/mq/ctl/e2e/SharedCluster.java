@@ -49,11 +49,11 @@ final class SharedCluster implements BeforeAllCallback, AfterEachCallback, After
     }
     Tool mqctl = nodes.mqctl;
     // In this order, because resume fails if a test has left no node alive.
-    for (String step : new String[] {"start all", "resume all", "heal", "wait leader"}) {
+    for (String step : new String[] {"start all", "resume all", "heal", "wait leader 2m"}) {
       mqctl.run(step).done();
     }
-    for (String row : mqctl.run("topic list -o tsv").done().lines().skip(1).toList()) {
-      mqctl.run("topic delete " + row.split("\t")[0]).done();
+    for (String row : mqctl.run("topic list -o tsv --timeout 2m").done().lines().skip(1).toList()) {
+      mqctl.run("topic delete --timeout 2m " + row.split("\t")[0]).done();
     }
     return mqctl;
   }

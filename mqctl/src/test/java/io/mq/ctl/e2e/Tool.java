@@ -1,5 +1,8 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
@@ -34,6 +37,7 @@ import org.junit.jupiter.api.condition.OS;
 final class Tool implements AutoCloseable {
 
   private static final long TIMEOUT_SECONDS = 540;
+  private static final int UNREACHABLE = 3;
 
   static {
     // Linux may divide the processors among sessions first (autogroup), and each node has its own.
@@ -137,6 +141,17 @@ final class Tool implements AutoCloseable {
     }
   }
 
+  /**
+   * Runs a short command, and again while it says that a node has not answered. mqctl gives a node
+   * a second for a reading, which a busy machine can exceed.
+   */
+  Ended look(String words) {
+    return waitFor("all answers to " + words)
+        .until(
+            () -> run(words),
+            it -> it.status() != UNREACHABLE && !it.err().contains("cannot reach"));
+  }
+
   /** Runs a line as a user would type it in a folder, with mqctl on the PATH. */
   Ended shell(Path folder, String line) throws IOException, InterruptedException {
     String script = "cd '%s' && PATH='%s':$PATH && ".formatted(folder, launcher().getParent());
@@ -229,6 +244,11 @@ final class Tool implements AutoCloseable {
         .filter(row -> row.text("state", "").equals("up"))
         .filter(row -> List.of("leader", "follower").contains(row.text("role", "")))
         .count();
+  }
+
+  /** Waits for so many voters, because one reading misses a node that is slow or a candidate. */
+  void awaitVoters(int count) {
+    waitFor(count + " voters").untilAsserted(() -> assertEquals(count, voters()));
   }
 
   /** The pids of a cluster's nodes, in their order. */

@@ -110,8 +110,9 @@ class KeptSidecarIT {
     assertEquals(sidecar, sidecarOf(second));
     assertEquals(List.of("new"), second.log(N1).tail(0, 1));
     try (Faults faults = new Faults(second.state())) {
-      assertEquals(2, faults.list().succeeded().size());
-      assertEquals(0, faults.list().count());
+      Faults.Outcome listed =
+          waitFor("the faults of both nodes").until(faults::list, it -> it.succeeded().size() == 2);
+      assertEquals(0, listed.count());
     }
     String log = Files.readString(second.folder().sidecarLogFile());
     assertTrue(log.contains("a sandbox with 2 nodes") && !log.contains("block"), log);
