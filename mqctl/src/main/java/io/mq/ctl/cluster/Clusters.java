@@ -2,18 +2,17 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.host.ThisMachine;
-import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
-import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProgramState;
@@ -222,21 +221,15 @@ public final class Clusters {
     check(name, Host.load(home.folder(name)), file, backup);
   }
 
-  private static Tls tls(ClusterFile file) {
-    return switch (file.description().get(Fields.TLS)) {
-      case OFF -> Tls.OFF;
-      case ON -> Tls.REQUIRED;
-      case MUTUAL -> Tls.MUTUAL;
-    };
-  }
+  
 
   /** Gives a new cluster its TLS files, and the variables of mqctl that it remembers. */
   private ClusterState completed(ClusterState state, ClusterFile file, ClusterFolder folder) {
-    return folder.tls().with(state.with(NodeSetup.of(file, environment)), tls(file));
+    return folder.tls().with(state.with(NodeSetup.of(file, environment)), file.description().get(Fields.TLS));
   }
 
   private static void checkTls(Optional<ClusterState> existing, ClusterFile file) {
-    Tls wanted = tls(file);
+    Tls wanted = file.description().get(Fields.TLS);
     if (wanted != Tls.OFF && file.program().isPresent()) {
       throw ClusterException.usage(
           file.program().get().isMqnode()
@@ -288,10 +281,8 @@ public final class Clusters {
   }
 
   private static boolean canRestore(ClusterFile file) {
-    return switch (NodeKind.of(file.program())) {
-      case NodeKind.Mqnode _ -> file.nodes().stream().allMatch(node -> node.initial().isEmpty());
-      case NodeKind.Other _ -> false;
-    };
+    return file.program().isEmpty()
+        && file.nodes().stream().allMatch(node -> node.initial().isEmpty());
   }
 
   private static void requireNoLeftovers(ClusterFolder folder) {

@@ -1,12 +1,12 @@
 package io.mq.ctl.cluster;
 
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.process.FolderProcesses;
@@ -50,8 +50,7 @@ public final class FileCommands {
    */
   static void setUp(Cluster cluster, Progress progress, long timeoutMillis) {
     ClusterState state = cluster.state();
-    List<String> words =
-        state.kind() instanceof NodeKind.WithClient other ? other.system().setup() : List.of();
+    List<String> words = state.description().get(Fields.SETUP);
     Path done = cluster.folder().path().resolve(SET_UP);
     if (words.isEmpty() || Files.exists(done)) {
       return;
@@ -81,8 +80,8 @@ public final class FileCommands {
 
   /** Returns the first line that the {@code version} command prints, or why that is unknown. */
   public static Optional<String> version(Cluster cluster) {
-    if (!(cluster.state().kind() instanceof NodeKind.WithClient other)
-        || other.system().version().isEmpty()) {
+    List<String> words = cluster.state().description().get(Fields.VERSION);
+    if (words.isEmpty()) {
       return Optional.empty();
     }
     String text;
@@ -90,7 +89,7 @@ public final class FileCommands {
         Files.newInputStream(
             execute(
                 "version",
-                other.system().version(),
+                words,
                 valuesOfFirst(cluster),
                 cluster,
                 VERSION_MILLIS))) {

@@ -1,8 +1,8 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.host.NodeProgram;
-import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeSetup;
 import io.mq.ctl.support.ClusterException;
@@ -101,7 +101,7 @@ public final class MqnodeCommands {
     return state.setup().users().isEmpty()
         && state.setup().sqsCredentials().isEmpty()
         && !state.setup().environment().containsKey(NodeSetup.SQS_VARIABLE)
-        && state.access().tls() != ClusterAccess.Tls.MUTUAL;
+        && state.access().tls() != Tls.MUTUAL;
   }
 
   /** These commands read the logs of all nodes, so a node's small heap may not be enough. */

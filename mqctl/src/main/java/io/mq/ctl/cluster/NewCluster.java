@@ -10,9 +10,9 @@ import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
+import io.mq.ctl.cluster.state.ProgramState.Proxy;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.sandbox.net.Addresses;
 import io.mq.shared.id.NodeId;
@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Chooses the ports, the id and the secrets of new clusters. */
 public final class NewCluster {
@@ -56,10 +57,11 @@ public final class NewCluster {
       node.internalPort().ifPresent(taken::add);
       ips.add(node.ip());
     }
-    int count =
-        1 + 2 * file.nodes().size() + file.program().map(each -> proxyPorts(file)).orElse(0);
+    int sidecarPorts =
+        file.program().map(each -> 1 + program(each, file, () -> 0).proxies().size()).orElse(0);
+    int count = 1 + 2 * file.nodes().size() + sidecarPorts;
     Iterator<Integer> free = FreePorts.find(count, ips, taken).iterator();
-    Optional<ProgramState> program = file.program().map(each -> program(each, file, free));
+    Optional<ProgramState> program = file.program().map(each -> program(each, file, free::next));
     String id = name + "-" + hex(ID_BYTES);
     return state(name, id, hex(SECRET_BYTES), hex(SECRET_BYTES), file, program, free::next);
   }
@@ -93,11 +95,8 @@ public final class NewCluster {
 
   /** Returns whether all nodes are mqnodes at one address. */
   private static boolean sharesPort(ClusterFile file) {
-    return switch (NodeKind.of(file.program())) {
-      case NodeKind.Mqnode _ ->
-          file.nodes().stream().map(ClusterFile.Node::ip).distinct().count() == 1;
-      case NodeKind.Other _ -> false;
-    };
+    return file.program().isEmpty()
+        && file.nodes().stream().map(ClusterFile.Node::ip).distinct().count() == 1;
   }
 
   private static List<NodeRecord> nodes(
@@ -128,43 +127,27 @@ public final class NewCluster {
   }
 
   /**
-   * One for each ordered pair of nodes and each port, and one for the admin API. Nodes of other
-   * systems insist on the same address for all, so they have one proxy for each port.
+   * Chooses a port for the admin API, and a proxy for each ordered pair of nodes and each port.
+   * Nodes of other systems insist on the same address for all, so they have one proxy for each
+   * port.
    */
-  private static int proxyPorts(ClusterFile file) {
-    int nodes = file.nodes().size();
-    OtherProgram program = file.program().orElseThrow();
-    if (isSandboxed(file)) {
-      return nodes + 1;
-    }
-    int links = program.system().isPresent() ? nodes : nodes * (nodes - 1);
-    return links * program.peersDial().each().size() + 1;
-  }
-
   private static ProgramState program(
-      OtherProgram program, ClusterFile file, Iterator<Integer> free) {
-    int controlPort = free.next();
-    List<ProgramState.Proxy> proxies = new ArrayList<>();
-    for (int from = 1; from <= file.nodes().size(); from++) {
-      if (isSandboxed(file)) {
-        if (program.system().isEmpty()) {
-          // mqctl itself is the client of the RRMQ API, and runs outside the sandbox.
-          proxies.add(
-              new ProgramState.Proxy(NodeId.CLIENT, new NodeId(from), PeerPort.PORT, free.next()));
+      OtherProgram program, ClusterFile file, Supplier<Integer> freePorts) {
+    int controlPort = freePorts.get();
+    List<NodeId> ids = IntStream.rangeClosed(1, file.nodes().size()).mapToObj(NodeId::new).toList();
+    List<Proxy> proxies = new ArrayList<>();
+    for (NodeId node : ids) {
+      if (!isSandboxed(file)) {
+        for (NodeId to : ids) {
+          if (program.isSystem() ? to.equals(node) : !to.equals(node)) {
+            for (PeerPort port : program.peersDial().each()) {
+              proxies.add(new Proxy(node, to, port, freePorts.get()));
+            }
+          }
         }
-        continue;
-      }
-      if (program.system().isPresent()) {
-        NodeId id = new NodeId(from);
-        for (PeerPort port : program.peersDial().each()) {
-          proxies.add(new ProgramState.Proxy(id, id, port, free.next()));
-        }
-        continue;
-      }
-      for (int to = 1; to <= file.nodes().size(); to++) {
-        for (PeerPort port : from == to ? List.<PeerPort>of() : program.peersDial().each()) {
-          proxies.add(new ProgramState.Proxy(new NodeId(from), new NodeId(to), port, free.next()));
-        }
+      } else if (!program.isSystem()) {
+        // mqctl itself is the client of the RRMQ API, and runs outside the sandbox.
+        proxies.add(new Proxy(NodeId.CLIENT, node, PeerPort.PORT, freePorts.get()));
       }
     }
     return new ProgramState(program, controlPort, proxies, Optional.empty());

@@ -84,7 +84,7 @@ public final class NodeProcesses {
     ClusterState state = cluster.state();
     boolean hasContainers = !state.description().get(Fields.CONTAINERS).isEmpty();
     for (List<NodeRecord> next :
-        startsOneByOne() || hasContainers
+        state.description().get(Fields.ONE_BY_ONE) || hasContainers
             ? Containers.inStartOrder(state, nodes).stream().map(List::of).toList()
             : List.of(nodes)) {
       await(
@@ -142,9 +142,7 @@ public final class NodeProcesses {
         && node.state().filter(state -> state.leader() == null).isPresent();
   }
 
-  private boolean startsOneByOne() {
-    return cluster.state().kind() instanceof NodeKind.WithClient other && other.system().oneByOne();
-  }
+  
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {

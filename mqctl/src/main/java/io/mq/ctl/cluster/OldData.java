@@ -3,7 +3,6 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
@@ -26,10 +25,7 @@ public final class OldData {
   private OldData() {}
 
   private static boolean mayHaveOldData(ClusterState state) {
-    return switch (state.kind()) {
-      case NodeKind.Mqnode _ -> Host.of(state).can(Ability.LOCAL_FILES);
-      case NodeKind.Other _ -> false;
-    };
+    return state.kind().isMqnode() && Host.of(state).can(Ability.LOCAL_FILES);
   }
 
   /** Returns true if any of the nodes is down and has data of that release. */

@@ -44,7 +44,7 @@ public final class PeerPortFinder {
   public static boolean isNeeded(ClusterFile file) {
     return file.nodes().size() > 1
         && !file.description().isGiven(Fields.PEERS_DIAL)
-        && file.program().filter(it -> !it.isSandboxed() && it.system().isEmpty()).isPresent();
+        && file.program().filter(it -> !it.isSandboxed() && !it.isSystem()).isPresent();
   }
 
   /** Returns true if the nodes of a cluster that has just started talk through the proxies. */

@@ -30,7 +30,7 @@ public record CurrentCluster(Traits traits, boolean needsTests) {
         return new CurrentCluster(
             system.traits(),
             cluster.state().kind() instanceof NodeKind.WithClient other
-                && other.system().client().isEmpty());
+                && other.program().client().isEmpty());
       }
     } catch (ClusterException e) {
       // The next command reports what is wrong with the cluster.

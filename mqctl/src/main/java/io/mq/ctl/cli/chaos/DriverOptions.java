@@ -9,7 +9,7 @@ import io.mq.ctl.checker.workload.Workload;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.TimeSpan;
-import io.mq.ctl.cluster.config.OtherSystem;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.support.ClusterException;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -108,9 +108,9 @@ final class DriverOptions {
       throw ClusterException.usage(
           "--availability must be total or a number from 0 to 1; got \"" + availability + "\".");
     }
-    if (converge != null && !OtherSystem.isTimeToConverge(converge)) {
+    if (converge != null && !Durations.isTimeToConverge(converge)) {
       throw ClusterException.usage(
-          "--converge must be %s; got \"%s\".".formatted(OtherSystem.TIMES_TO_CONVERGE, converge));
+          "--converge must be %s; got \"%s\".".formatted(Durations.TIMES_TO_CONVERGE, converge));
     }
     if (backWithin != null && choices.tests.flatMap(TestPlan::template).isPresent()) {
       throw ClusterException.usage(

@@ -122,7 +122,7 @@ final class SeedOptions {
               .formatted(
                   path,
                   shared.get(),
-                  file.program().flatMap(OtherProgram::system).isPresent()
+                  file.program().filter(OtherProgram::isSystem).isPresent()
                       ? ", or add sandbox: true"
                       : ""));
     }

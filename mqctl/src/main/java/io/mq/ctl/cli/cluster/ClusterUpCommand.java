@@ -24,6 +24,7 @@ import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
@@ -191,7 +192,7 @@ final class ClusterUpCommand extends BaseCommand {
     return !restored.isOpen()
         && users == null
         && wanted.get(Fields.USERS).isEmpty()
-        && wanted.get(Fields.TLS) != ClusterFile.Tls.MUTUAL
+        && wanted.get(Fields.TLS) != Tls.MUTUAL
         && !mayBeOpen();
   }
 

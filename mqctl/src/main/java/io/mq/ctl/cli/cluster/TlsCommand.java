@@ -8,7 +8,7 @@ import io.mq.ctl.cli.output.Table;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.change.TlsChange;
-import io.mq.ctl.cluster.state.ClusterAccess.Tls;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Credentials;

@@ -74,7 +74,7 @@ public final class DoctorCommand extends BaseCommand {
     OtherProgram program =
         settings
             .program()
-            .filter(other -> other.system().isEmpty())
+            .filter(other -> !other.isSystem())
             .orElseThrow(
                 () ->
                     ClusterException.usage(

@@ -11,11 +11,11 @@ import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.SidecarProcess;
-import io.mq.ctl.cluster.state.ClusterAccess;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.process.ProcessIdentity;
@@ -57,7 +57,7 @@ public final class StatusCommand extends BaseCommand {
     health.pendingUpgrade().ifPresent(this::note);
     health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
     FoundingFindings.of(health).forEach(this::note);
-    if (saved.access().tls() != ClusterAccess.Tls.OFF) {
+    if (saved.access().tls() != Tls.OFF) {
       TlsWarnings.of(saved, cluster.folder().tls(), health, Instant.now())
           .forEach(warning -> warn(warning.text() + "."));
     }

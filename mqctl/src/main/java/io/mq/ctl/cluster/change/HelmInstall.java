@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.kube.HelmHistory;
 import io.mq.ctl.cluster.kube.Kubectl;
 import io.mq.ctl.cluster.kube.Pods;
@@ -352,7 +353,7 @@ public final class HelmInstall {
                 seen.map(ClusterState::clusterId).orElse(""),
                 token,
                 seen.map(ClusterState::nodes).orElse(firstNodes),
-                new ClusterAccess(ClusterAccess.Tls.REQUIRED, credentials).with(how)));
+                new ClusterAccess(Tls.REQUIRED, credentials).with(how)));
   }
 
   private String secret(String name, String key) {

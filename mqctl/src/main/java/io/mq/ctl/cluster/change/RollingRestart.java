@@ -10,7 +10,6 @@ import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.ClusterLock;
-import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
@@ -47,10 +46,9 @@ public record RollingRestart(
     cluster.host().require(Ability.PROCESSES, "restart nodes");
     OlderNodes.requireNone(cluster);
     List<NodeId> order = leaderLast();
-    switch (cluster.state().kind()) {
-      case NodeKind.Mqnode _ when cluster.host().can(Ability.LOCAL_FILES) ->
-          requireCompatible(order.getFirst());
-      case NodeKind.Mqnode _, NodeKind.Other _ -> {} // Nothing tells what the program can read.
+    // Of any other program or host, nothing tells what the next start can read.
+    if (cluster.state().kind().isMqnode() && cluster.host().can(Ability.LOCAL_FILES)) {
+      requireCompatible(order.getFirst());
     }
     for (NodeId node : order) {
       restart(node);

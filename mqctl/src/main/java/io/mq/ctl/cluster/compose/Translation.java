@@ -6,7 +6,6 @@ import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Container.Mount;
 import io.mq.ctl.cluster.config.Container.Role;
 import io.mq.ctl.cluster.config.Description;
-import io.mq.ctl.cluster.config.DiskSettings;
 import io.mq.ctl.cluster.config.Field;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.PublishedPort;
@@ -114,7 +113,7 @@ final class Translation {
     warnOfNamesakes();
     Description description = description(folder, warnings);
     Optional<String> refusal = Container.diskRefusal(containers);
-    if (refusal.isPresent() && description.get(Fields.DISK_FAULTS) != DiskSettings.Mode.OFF) {
+    if (refusal.isPresent() && description.get(Fields.DISK_FAULTS) .isSupervised()) {
       throw new ConfigException("x-mq.disk_faults: " + refusal.get());
     }
     return new ClusterFile(description.with(Fields.CONTAINERS, List.copyOf(containers)), nodes);

@@ -19,13 +19,6 @@ import java.util.function.Consumer;
  */
 public record ClusterFile(Description description, List<Node> nodes, boolean isTemporary) {
 
-  /** The values of the field {@code tls}: false, true and mutual. */
-  public enum Tls {
-    OFF,
-    ON,
-    MUTUAL
-  }
-
   /** Stands for a file of users in the cluster's folder, which is empty at first. */
   public static final String OWN_USERS = "";
 
@@ -163,7 +156,7 @@ public record ClusterFile(Description description, List<Node> nodes, boolean isT
   /** Returns a copy in which another program runs under the supervisor. */
   public ClusterFile supervised() {
     boolean lacksIt = program().filter(other -> !other.disks().isSupervised()).isPresent();
-    return lacksIt ? with(Fields.DISK_FAULTS, DiskSettings.Mode.ON) : this;
+    return lacksIt ? with(Fields.DISK_FAULTS, DiskMode.ON) : this;
   }
 
   /** Returns a copy in which faults can move the clocks of another program. */
@@ -173,7 +166,7 @@ public record ClusterFile(Description description, List<Node> nodes, boolean isT
 
   /** Returns a copy with TLS. */
   public ClusterFile withTls() {
-    return description.get(Fields.TLS) == Tls.OFF ? with(Fields.TLS, Tls.ON) : this;
+    return description.get(Fields.TLS) == Tls.OFF ? with(Fields.TLS, Tls.REQUIRED) : this;
   }
 
   /** Returns the file as YAML, without empty settings. */

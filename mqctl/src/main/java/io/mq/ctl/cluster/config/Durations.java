@@ -14,7 +14,20 @@ public final class Durations {
       Pattern.compile("(?:Nh ?)?(?:Nm ?)?(?:Ns ?)?(?:Nms)?|0".replace("N", NUMBER));
   private static final List<Long> UNIT_MILLIS = List.of(3_600_000L, 60_000L, 1_000L, 1L);
 
+  /** Describes the values that {@link #isTimeToConverge} accepts. */
+  public static final String TIMES_TO_CONVERGE = "a duration from 1s to 1h, such as 30s";
+
   private Durations() {}
+
+  /** Returns true for a valid value of the field {@code converge}. */
+  public static boolean isTimeToConverge(String text) {
+    try {
+      long millis = parseMillis(text);
+      return millis >= 1_000 && millis <= 3_600_000;
+    } catch (ConfigException e) {
+      return false;
+    }
+  }
 
   /** Returns a duration in whole seconds if that is exact, or else in milliseconds. */
   public static String format(long millis) {

@@ -9,7 +9,6 @@ import static io.mq.ctl.cluster.config.Field.Trait.EXCLUSIVE;
 import static io.mq.ctl.cluster.config.Field.Trait.OF_SANDBOXED_MQNODE;
 import static io.mq.ctl.cluster.config.Field.Trait.SECRET;
 
-import io.mq.ctl.cluster.config.ClusterFile.Tls;
 import io.mq.ctl.cluster.config.Field.Scope;
 import io.mq.ctl.cluster.config.Field.Syntax;
 import io.mq.ctl.cluster.config.Field.Trait;
@@ -78,8 +77,8 @@ public final class Fields {
       field("inputs", PROGRAM, Syntaxes.SOURCES, Map.of());
   public static final Field<Map<String, String>> NEEDS =
       field("needs", PROGRAM, Syntaxes.TEXTS, Map.of());
-  public static final Field<DiskSettings.Mode> DISK_FAULTS =
-      field("disk_faults", PROGRAM, Syntaxes.DISK_MODE, DiskSettings.Mode.OFF, OF_SANDBOXED_MQNODE);
+  public static final Field<DiskMode> DISK_FAULTS =
+      field("disk_faults", PROGRAM, Syntaxes.DISK_MODE, DiskMode.OFF, OF_SANDBOXED_MQNODE);
   public static final Field<Boolean> CLOCK_FAULTS =
       field("clock_faults", PROGRAM, Syntaxes.FLAG, false, OF_SANDBOXED_MQNODE);
   public static final Field<String> RESTART = field("restart", PROGRAM, Syntaxes.RESTART, "no");

@@ -161,13 +161,18 @@ public record OtherProgram(Description description) {
     return description.get(Fields.CLOCK_FAULTS);
   }
 
-  public DiskSettings disks() {
-    return new DiskSettings(description.get(Fields.DISK_FAULTS), description.find(Fields.DAMAGE));
+  public DiskMode disks() {
+    return description.get(Fields.DISK_FAULTS);
   }
 
-  /** Returns more settings if the program does not speak the RRMQ API. */
-  public Optional<OtherSystem> system() {
-    return Optional.of(description).filter(Description::isSystem).map(OtherSystem::of);
+  /** Returns true if it has a protocol of its own, and not the RRMQ API. */
+  public boolean isSystem() {
+    return description.isSystem();
+  }
+
+  /** Returns the command of its client; empty if the file names none. */
+  public List<String> client() {
+    return description.find(Fields.CLIENT).orElse(List.of());
   }
 
   /** Returns the words of all its commands, and the texts of its files. */
@@ -179,18 +184,14 @@ public record OtherProgram(Description description) {
     }
     texts.addAll(files().values());
     texts.addAll(copies().values());
-    system()
-        .ifPresent(
-            other -> {
-              texts.addAll(other.client());
-              texts.addAll(other.setup());
-            });
+    texts.addAll(client());
+    texts.addAll(description.get(Fields.SETUP));
     return texts;
   }
 
   /** Returns true if the address of a node may stand in a command or a file. */
   public boolean usesAddresses() {
-    return system().isEmpty()
+    return !isSystem()
         || Stream.of(
                 texts().stream(), env().values().stream(), Stream.of(description.get(Fields.PEER)))
             .flatMap(texts -> texts)

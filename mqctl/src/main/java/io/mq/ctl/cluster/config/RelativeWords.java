@@ -190,7 +190,7 @@ final class RelativeWords {
 
   private boolean keepsData() {
     return original.get(Fields.KEEPS_DATA)
-        || original.get(Fields.DISK_FAULTS) != DiskSettings.Mode.OFF;
+        || original.get(Fields.DISK_FAULTS) .isSupervised();
   }
 
   private boolean isNamedLikeStore(Path file) {

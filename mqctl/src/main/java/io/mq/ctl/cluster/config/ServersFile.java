@@ -22,8 +22,7 @@ import java.util.function.Function;
 public record ServersFile(
     ClusterFile cluster,
     List<Server> servers,
-    boolean hasTls,
-    boolean isMutual,
+    Tls tls,
     Optional<String> users) {
 
   private static final int PORT = 4001;
@@ -89,12 +88,11 @@ public record ServersFile(
       }
       servers.add(server);
     }
-    Object tls = root.field("tls").map(ConfigValue::value).orElse(true);
+    
     return new ServersFile(
         cluster,
         servers,
-        !tls.toString().equals("false"),
-        tls.equals("mutual"),
+        root.field("tls").isPresent() ? cluster.description().get(Fields.TLS) : Tls.REQUIRED,
         root.field("users").isPresent()
             ? cluster.description().get(Fields.USERS)
             : Optional.of(ClusterFile.OWN_USERS));

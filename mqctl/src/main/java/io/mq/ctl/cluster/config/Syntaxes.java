@@ -1,7 +1,5 @@
 package io.mq.ctl.cluster.config;
 
-import io.mq.ctl.cluster.config.ClusterFile.Tls;
-import io.mq.ctl.cluster.config.DiskSettings.Mode;
 import io.mq.ctl.cluster.config.Field.Syntax;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.shared.config.ConfigException;
@@ -56,8 +54,8 @@ final class Syntaxes {
       written(NodeSnapshots::read, NodeSnapshots::fields);
   static final Syntax<PeerPort> PEER_PORT = written(Syntaxes::peerPort, PeerPort::word);
   static final Syntax<Tls> TLS =
-      written(Syntaxes::tls, tls -> tls == Tls.MUTUAL ? "mutual" : tls == Tls.ON);
-  static final Syntax<Mode> DISK_MODE = written(Syntaxes::diskMode, Syntaxes::written);
+      written(Syntaxes::tls, tls -> tls == Tls.MUTUAL ? "mutual" : tls != Tls.OFF);
+  static final Syntax<DiskMode> DISK_MODE = written(Syntaxes::diskMode, Syntaxes::written);
 
   static final Syntax<Long> START_MILLIS =
       written(value -> Durations.parseMillis(timeToConverge(value)), millis -> millis + "ms");
@@ -169,7 +167,7 @@ final class Syntaxes {
   private static Tls tls(ConfigValue value) throws ConfigException {
     return switch (value.value().toString()) {
       case "false" -> Tls.OFF;
-      case "true" -> Tls.ON;
+      case "true" -> Tls.REQUIRED;
       case "mutual" -> Tls.MUTUAL;
       default -> throw value.wrong("expected true, false or mutual");
     };
@@ -194,17 +192,17 @@ final class Syntaxes {
         .orElseThrow(() -> value.wrong("expected port, internal_port or both"));
   }
 
-  private static Mode diskMode(ConfigValue value) throws ConfigException {
+  private static DiskMode diskMode(ConfigValue value) throws ConfigException {
     if (value.value() instanceof Boolean isOn) {
-      return isOn ? Mode.ON : Mode.OFF;
+      return isOn ? DiskMode.ON : DiskMode.OFF;
     }
-    return Stream.of(Mode.STRICT, Mode.POSIX)
+    return Stream.of(DiskMode.STRICT, DiskMode.POSIX)
         .filter(mode -> written(mode).equals(value.value()))
         .findFirst()
         .orElseThrow(() -> value.wrong("expected true, false, strict or posix"));
   }
 
-  private static Object written(Mode mode) {
+  private static Object written(DiskMode mode) {
     return switch (mode) {
       case OFF -> false;
       case ON -> true;
@@ -231,8 +229,8 @@ final class Syntaxes {
   }
 
   private static String timeToConverge(ConfigValue value) throws ConfigException {
-    if (!OtherSystem.isTimeToConverge(value.text())) {
-      throw value.wrong("expected " + OtherSystem.TIMES_TO_CONVERGE);
+    if (!Durations.isTimeToConverge(value.text())) {
+      throw value.wrong("expected " + Durations.TIMES_TO_CONVERGE);
     }
     return value.text();
   }

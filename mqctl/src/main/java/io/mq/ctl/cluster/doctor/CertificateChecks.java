@@ -4,7 +4,7 @@ import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.TlsWarnings;
-import io.mq.ctl.cluster.state.ClusterAccess.Tls;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.TlsFolder;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.mq.ctl.cluster.fault;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.config.Container;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.SupervisorClient;
@@ -115,7 +116,7 @@ public final class ProgramDisks extends Disks {
   @Override
   public Map<NodeId, String> damage(
       Collection<NodeId> nodes, FileDamage damage, RandomGenerator random) {
-    if (state.disks().damage().isEmpty()) {
+    if (state.description().find(Fields.DAMAGE).isEmpty()) {
       throw ClusterException.usage(
           damage
               + " needs a cluster file with the fields command and damage, such as"
@@ -140,7 +141,7 @@ public final class ProgramDisks extends Disks {
     Optional<String> what =
         damage.apply(
             cluster.folder().dataFolder(node),
-            state.disks().damage().orElseThrow(),
+            state.description().get(Fields.DAMAGE),
             new DataFolder(cluster.folder(), state, node).madeByCluster(),
             random);
     if (what.isPresent()) {
@@ -153,6 +154,6 @@ public final class ProgramDisks extends Disks {
   @Override
   protected String noFiles() {
     return "no file with data matches damage: \"%s\"; the pattern is relative to the data folder, and files that were there before the cluster are spared."
-        .formatted(state.disks().damage().orElseThrow());
+        .formatted(state.description().get(Fields.DAMAGE));
   }
 }

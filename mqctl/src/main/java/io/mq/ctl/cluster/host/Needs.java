@@ -2,7 +2,6 @@ package io.mq.ctl.cluster.host;
 
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.disk.Supervisor.Job;
@@ -71,8 +70,7 @@ public final class Needs {
 
   /** Returns the Python of the client, else that of the nodes: a machine may have several. */
   private static String python(OtherProgram program) {
-    return Stream.concat(
-            program.system().map(OtherSystem::client).stream(), Stream.of(program.command()))
+    return Stream.of(program.client(), program.command())
         .flatMap(words -> words.stream().limit(1))
         .filter(word -> word.matches("(.*/)?(python|pypy)[0-9.]*"))
         .findFirst()

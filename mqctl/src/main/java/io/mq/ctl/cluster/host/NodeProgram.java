@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.ctl.cluster.state.AssertionFolder;
@@ -210,11 +211,11 @@ public interface NodeProgram {
         values.put("config", data.resolve("config.json").toString());
         values.put("data", data.toString());
       }
-      if (program.system().isPresent()) {
+      if (program.isSystem()) {
         for (NodeRecord each : state.nodes()) {
           address(state, each).forEach((name, value) -> values.put(each.id() + "." + name, value));
         }
-        String peer = program.system().get().peer();
+        String peer = program.description().get(Fields.PEER);
         List<String> peers =
             state.nodes().stream()
                 .filter(
@@ -302,7 +303,7 @@ public interface NodeProgram {
                 user ->
                     List.of("USER", "LOGNAME").forEach(name -> variables.putIfAbsent(name, user)));
       }
-      if (program.system().isPresent()) {
+      if (program.isSystem()) {
         variables.put(SidecarConfig.NODE_VARIABLE, node.id().toString());
         variables.put(SidecarConfig.NODE_URL_VARIABLE, node.clientUrl());
       }

@@ -4,7 +4,6 @@ import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
-import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -118,8 +117,8 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
 
   private SidecarConfig config() {
     ProgramState program = state.program().orElseThrow();
-    Optional<OtherSystem> system = program.program().system();
-    Optional<String> noNetworkFaults = system.flatMap(OtherSystem::noNetworkFaults);
+    Optional<String> noNetworkFaults = state.description().find(Fields.NO_NETWORK_FAULTS);
+    boolean lacksLinux = program.program().isSystem() && !Sockets.areVisible();
     Copies.writeForClient(folder, state);
     return new SidecarConfig(
         state.adminToken(),
@@ -137,9 +136,7 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
             ? List.of()
             : program.proxies().stream().map(this::link).toList(),
         Inside.onClients(folder, state, Copies.clientCommand(folder, state)),
-        noNetworkFaults
-            .or(() -> system.filter(_ -> !Sockets.areVisible()).map(_ -> NEEDS_LINUX))
-            .orElse(null));
+        noNetworkFaults.orElse(lacksLinux ? NEEDS_LINUX : null));
   }
 
   private Optional<NodeProbes> probes(NodeRecord node) {

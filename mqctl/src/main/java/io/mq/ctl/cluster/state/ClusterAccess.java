@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -20,39 +20,6 @@ public record ClusterAccess(Tls tls, Credentials credentials, Optional<Attachmen
 
   /** Plain text, and no credentials but the admin token. */
   public static final ClusterAccess PLAIN = new ClusterAccess(Tls.OFF, Credentials.NONE);
-
-  /**
-   * How far a cluster uses TLS, in ascending order. Nodes that mqctl starts get the matching
-   * options.
-   */
-  public enum Tls {
-    OFF,
-    /** Nodes start with optional TLS, but some may still run without, so mqctl uses plain text. */
-    STARTING,
-    /** All nodes accept both TLS and plain text. */
-    OPTIONAL,
-    REQUIRED,
-    /** TLS is required, and so is a client certificate. */
-    MUTUAL;
-
-    /** Returns true if mqctl uses {@code https}. */
-    public boolean isUsed() {
-      return this != OFF && this != STARTING;
-    }
-
-    /** Returns the nearest mode that a cluster file can name. */
-    public ClusterFile.Tls inFile() {
-      return switch (this) {
-        case OFF -> ClusterFile.Tls.OFF;
-        case STARTING, OPTIONAL, REQUIRED -> ClusterFile.Tls.ON;
-        case MUTUAL -> ClusterFile.Tls.MUTUAL;
-      };
-    }
-
-    public String word() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
 
   /** Describes a cluster on this machine. */
   public ClusterAccess(Tls tls, Credentials credentials) {

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Field;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.shared.json.Json;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +35,7 @@ public final class ClusterExport {
 
   /** Returns the settings of an existing cluster. */
   static ClusterFile file(ClusterState state) {
-    ClusterFile.Tls tls = state.access().tls().inFile();
+    Tls tls = state.access().tls().inFile();
     // Each node names its own data folder.
     Description description =
         state.description().without(field -> field.is(Field.Trait.SECRET) || field == Fields.DATA);

@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.cluster.config.Description;
-import io.mq.ctl.cluster.config.DiskSettings;
+import io.mq.ctl.cluster.config.DiskMode;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
@@ -258,7 +258,7 @@ public record ClusterState(
   }
 
   /** Returns what the cluster file says about disks. */
-  public DiskSettings disks() {
-    return program.map(other -> other.program().disks()).orElse(DiskSettings.NONE);
+  public DiskMode disks() {
+    return description().get(Fields.DISK_FAULTS);
   }
 }

@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster.state;
 
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.config.OtherSystem;
 import java.util.Optional;
 
 /** What the nodes of a cluster run. */
@@ -20,17 +19,14 @@ public sealed interface NodeKind {
   record Rrmq(OtherProgram program) implements Other {}
 
   /** A system with a protocol of its own, used through a client program or the user's tests. */
-  record WithClient(OtherProgram program, OtherSystem system) implements Other {}
+  record WithClient(OtherProgram program) implements Other {}
 
   /** Returns the kind that a cluster file describes; mqnode if it names no program. */
   static NodeKind of(Optional<OtherProgram> program) {
     if (program.isEmpty()) {
       return new Mqnode();
     }
-    Optional<OtherSystem> system = program.get().system();
-    return system.isPresent()
-        ? new WithClient(program.get(), system.get())
-        : new Rrmq(program.get());
+    return program.get().isSystem() ? new WithClient(program.get()) : new Rrmq(program.get());
   }
 
   /** Returns true for {@link Mqnode}. */

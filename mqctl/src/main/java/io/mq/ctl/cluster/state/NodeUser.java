@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
 import java.nio.file.FileSystems;
@@ -40,9 +40,7 @@ public record NodeUser(UserPrincipal principal) {
    * @throws ClusterException if there is no such user
    */
   public static Optional<NodeUser> of(OtherProgram program) {
-    return program
-        .system()
-        .flatMap(OtherSystem::user)
+    return program.description().find(Fields.USER)
         .filter(_ -> isRoot() && !program.isSandboxed())
         .map(NodeUser::named);
   }
@@ -54,7 +52,7 @@ public record NodeUser(UserPrincipal principal) {
    * @throws ClusterException if there is no such user
    */
   public static Optional<String> inSandbox(OtherProgram program) {
-    Optional<String> named = program.system().flatMap(OtherSystem::user);
+    Optional<String> named = program.description().find(Fields.USER);
     try {
       named.ifPresent(NodeUser::named);
       return isRoot() ? named.or(() -> Optional.of(INSTEAD_OF_ROOT)) : named;
@@ -68,12 +66,7 @@ public record NodeUser(UserPrincipal principal) {
 
   /** Returns true if root runs the nodes as another user, whose home is their working folder. */
   public static boolean leavesRoot(OtherProgram program) {
-    return isRoot()
-        && program
-            .system()
-            .flatMap(OtherSystem::user)
-            .filter(name -> !name.equals("root"))
-            .isPresent();
+    return isRoot() && !program.description().find(Fields.USER).orElse("root").equals("root");
   }
 
   private static boolean isRoot() {

@@ -3,7 +3,7 @@ package io.mq.ctl.cluster.state;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.ServersFile;
-import io.mq.ctl.cluster.state.ClusterAccess.Tls;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.client.Credentials;
@@ -140,12 +140,12 @@ public final class ServerFiles {
           own.resolve("mqnode.env"), environment(saved, state, node, joins));
       ClusterFolder.writePrivately(own.resolve("server"), node.ip() + "\n");
       users.ifPresent(text -> ClusterFolder.writePrivately(own.resolve(USERS), text));
-      if (file.hasTls()) {
+      if (file.tls().isUsed()) {
         writeCertificates(state, node, own);
       }
       written.add(new Written(node, own, joins));
     }
-    if (file.isMutual()) {
+    if (file.tls() == Tls.MUTUAL) {
       certificates.issueForTool();
     }
     backup.ifPresent(source -> distribute(source, written));
@@ -342,7 +342,7 @@ public final class ServerFiles {
                 nodes)
             .with(NodeSetup.of(cluster, Map.of()));
     return certificates.with(
-        state, !file.hasTls() ? Tls.OFF : file.isMutual() ? Tls.MUTUAL : Tls.REQUIRED);
+        state, file.tls());
   }
 
   private void writeCertificates(ClusterState state, NodeRecord node, Path own) {
@@ -364,8 +364,8 @@ public final class ServerFiles {
             + index
             + (joins ? " --join" : "")
             + (saved.isRestored() && !joins ? " --restore " + BACKUP : "")
-            + (file.hasTls() ? " --tls-cert node.pem --tls-key node.key --tls-ca ca.pem" : "")
-            + (file.isMutual() ? " " + TlsFolder.MUTUAL_OPTION : "")
+            + (file.tls().isUsed() ? " --tls-cert node.pem --tls-key node.key --tls-ca ca.pem" : "")
+            + (file.tls() == Tls.MUTUAL ? " " + TlsFolder.MUTUAL_OPTION : "")
             + (file.users().isPresent() ? " --users " + USERS : ""));
     // A restored cluster gets directories of its own, beside those of the cluster that it replaces.
     boolean isBeside = saved.isRestored() && node.overrides().data().isEmpty();

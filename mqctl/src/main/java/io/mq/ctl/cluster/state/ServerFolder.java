@@ -1,6 +1,6 @@
 package io.mq.ctl.cluster.state;
 
-import io.mq.ctl.cluster.state.ClusterAccess.Tls;
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.config.ConfigException;
@@ -47,7 +47,7 @@ public record ServerFolder(Path path, List<String> firstNodes, ClusterState clus
               ? new ClusterAccess(
                   Tls.REQUIRED,
                   Credentials.NONE.withCa(new TlsFolder(path.resolve("tls")).caFile()))
-              : new ClusterAccess(Tls.OFF, Credentials.NONE);
+              : ClusterAccess.PLAIN;
       List<NodeRecord> nodes =
           addresses.stream()
               .map(

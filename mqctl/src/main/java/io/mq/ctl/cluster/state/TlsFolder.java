@@ -1,7 +1,7 @@
 package io.mq.ctl.cluster.state;
 
+import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.state.CertificateAuthority.Pem;
-import io.mq.ctl.cluster.state.ClusterAccess.Tls;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.Credentials;
 import java.io.IOException;

@@ -14,8 +14,8 @@ import io.mq.ctl.checker.workload.Workload;
 import io.mq.ctl.checker.workload.Workload.Feature;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import java.util.Optional;
@@ -64,8 +64,7 @@ public final class Systems {
   public static Workload defaultWorkload(Optional<OtherProgram> program) {
     String name =
         program
-            .flatMap(OtherProgram::system)
-            .flatMap(OtherSystem::workload)
+            .flatMap(other -> other.description().find(Fields.WORKLOAD))
             .orElse(QueueWorkload.QUEUE.name());
     if (!Workloads.names().contains(name)) {
       throw ClusterException.usage(
@@ -86,7 +85,7 @@ public final class Systems {
               : new Mqnode(cluster, traits);
       case NodeKind.Rrmq other when other.program().isMqnode() -> new MqnodeQueues(cluster, traits);
       case NodeKind.Rrmq _ -> new RrmqProgram(cluster, traits);
-      case NodeKind.WithClient other -> new AnySystem(cluster, other.system(), traits);
+      case NodeKind.WithClient _ -> new AnySystem(cluster, traits);
     };
   }
 }

@@ -27,7 +27,6 @@ import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.support.ClusterException;
 import java.nio.file.Path;
@@ -165,7 +164,7 @@ public final class Choices {
         .or(() -> Optional.of("total").filter(_ -> demandsAll))
         .ifPresent(share -> all.add(new WorkloadPlan.Option(Availability.OPTION, share)));
     converge
-        .or(() -> program().flatMap(OtherProgram::system).flatMap(OtherSystem::converge))
+        .or(() -> program().flatMap(other -> other.description().find(Fields.CONVERGE)))
         // The idle time is the default, but not if it comes from the limit for coming back.
         .or(
             () ->

@@ -17,7 +17,6 @@ import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
-import io.mq.ctl.cluster.config.OtherSystem;
 import io.mq.ctl.cluster.events.EventFeed;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.cluster.fault.FaultPlan;
@@ -119,11 +118,11 @@ public abstract class ClusterSystem implements SystemUnderTest {
             .withIf(program.hasOwnClocks(), Need.CLOCKS)
             .withIf(program.keepsData() && program.disks().isSupervised(), Need.DISKS)
             .withIf(
-                program.keepsData() && program.disks().damage().isPresent(),
+                program.keepsData() && program.description().find(Fields.DAMAGE).isPresent(),
                 Need.DAMAGE,
                 Need.FILES)
             .withIf(!containers.isEmpty(), Need.CONTAINERS);
-    Optional<String> noNetworkFaults = program.system().flatMap(OtherSystem::noNetworkFaults);
+    Optional<String> noNetworkFaults = program.description().find(Fields.NO_NETWORK_FAULTS);
     if (noNetworkFaults.isPresent()) {
       offers = offers.without(noNetworkFaults.get(), Need.NETWORK);
     }

@@ -8,7 +8,7 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
-import io.mq.ctl.cluster.config.OtherSystem;
+import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Copies;
 import io.mq.ctl.os.sidecar.ClientProgram;
@@ -22,13 +22,13 @@ import java.util.concurrent.Executors;
 /** A cluster of any system, used through the client program that its cluster file names. */
 public final class AnySystem extends ClusterSystem {
 
-  private final OtherSystem system;
+  private final boolean isLeaderOnly;
   private final List<NodeId> targets;
   private final Optional<ProgramMembers> members;
 
-  public AnySystem(Cluster cluster, OtherSystem system, Traits traits) {
+  public AnySystem(Cluster cluster, Traits traits) {
     super(cluster, traits);
-    this.system = system;
+    this.isLeaderOnly = cluster.layout().description().get(Fields.LEADER_ONLY);
     this.targets = Containers.targets(cluster.layout());
     this.members = ProgramMembership.of(cluster).map(found -> new ProgramMembers(cluster, found));
   }
@@ -54,7 +54,7 @@ public final class AnySystem extends ClusterSystem {
             .toList();
     List<String> command = Copies.clientCommand(cluster().folder(), cluster().state());
     ClientProgram program = startClient(name, command, addresses);
-    return system.leaderOnly()
+    return isLeaderOnly
         ? new LeaderClient(
             node,
             next -> client(program, next),
@@ -71,7 +71,7 @@ public final class AnySystem extends ClusterSystem {
 
   @Override
   public boolean isLeaderOnly() {
-    return system.leaderOnly();
+    return isLeaderOnly;
   }
 
   private Client client(ClientProgram program, String node) {
