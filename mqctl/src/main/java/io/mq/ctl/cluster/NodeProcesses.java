@@ -12,7 +12,6 @@ import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.host.KillMark;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -499,7 +498,6 @@ public final class NodeProcesses {
     nodes.forEach(node -> OutageTimer.cancel(cluster.folder(), node));
     List<NodeRecord> running = running(nodes);
     running.forEach(node -> new ExitFile(cluster.folder(), node.id()).delete());
-    running.forEach(node -> new KillMark(cluster.folder(), node).set());
     return running;
   }
 

@@ -31,6 +31,13 @@ import java.util.stream.Stream;
 /** The status of all nodes of a cluster, sorted by id. */
 public record ClusterHealth(List<NodeHealth> nodes) {
 
+  /** Asks all nodes once, over connections of its own. */
+  public static ClusterHealth of(ClusterState cluster) {
+    try (AdminClient admin = new AdminClient(cluster)) {
+      return of(cluster, admin);
+    }
+  }
+
   /** Asks all nodes in parallel. */
   public static ClusterHealth of(ClusterState cluster, AdminClient admin) {
     return of(cluster, admin, _ -> Optional.empty());

@@ -2,9 +2,9 @@ package io.mq.ctl.cluster.doctor;
 
 import io.mq.ctl.cluster.StateHome;
 import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
-import io.mq.ctl.cluster.host.KillMark;
 import io.mq.ctl.cluster.host.PortOwners.Owner;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
@@ -186,9 +186,11 @@ final class ClusterChecks {
       ClusterFolder folder, ClusterState state, List<CheckResult> failures) {
     Host host = Host.of(state);
     for (NodeRecord node : state.nodes()) {
-      node.process()
-          .filter(_ -> !host.isAlive(node) && !new KillMark(folder, node).isSet())
-          .ifPresent(gone -> failures.add(crashed(state.name(), node.id().toString(), gone.pid())));
+      if (node.process().isPresent()
+          && !host.isAlive(node)
+          && new ExitFile(folder, node.id()).exists()) {
+        failures.add(crashed(state.name(), node.id().toString(), node.process().get().pid()));
+      }
     }
     state
         .program()
@@ -259,11 +261,8 @@ final class ClusterChecks {
       String failure = listed.failed().get(node.id());
       if (state == RunState.PAUSED) {
         failures.add(paused(name, node.id()));
-      } else if (state == RunState.RUNNING && failure != null) {
+      } else if (state != RunState.DOWN && failure != null) {
         failures.add(silent(name, node.id(), failure));
-      } else if (state == RunState.UNKNOWN && failure != null) {
-        String found = "%s of cluster %s does not answer: %s".formatted(node.id(), name, failure);
-        failures.add(CheckResult.warning("faults", found, "mqctl explain --cluster " + name));
       }
     }
   }
@@ -290,7 +289,7 @@ final class ClusterChecks {
   static CheckResult silent(String cluster, NodeId node, String reason) {
     return CheckResult.warning(
         "faults",
-        node + " of cluster " + cluster + " runs, but does not answer: " + reason,
+        node + " of cluster " + cluster + " does not answer: " + reason,
         "mqctl explain --cluster " + cluster);
   }
 }

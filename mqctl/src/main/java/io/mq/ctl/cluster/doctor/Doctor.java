@@ -30,7 +30,7 @@ public final class Doctor {
     results.addAll(InstallationChecks.caches(project));
     results.add(ClusterChecks.stateFolder(home));
     results.addAll(ClusterChecks.secrets(home));
-    results.addAll(CertificateChecks.of(home, clusters));
+    results.addAll(AccessChecks.certificates(home, clusters));
     results.addAll(MachineChecks.diskSpeed(home, clusters));
     results.addAll(MachineChecks.diskSpace(home, clusters));
     results.add(MachineChecks.openFiles());

@@ -24,7 +24,6 @@ import java.util.Optional;
 public final class ProgramChecks {
 
   private static final long START_MILLIS = 30_000;
-  private static final long STOP_MILLIS = 2_000;
   private static final long ANSWER_MILLIS = 5_000;
 
   private ProgramChecks() {}
@@ -69,9 +68,7 @@ public final class ProgramChecks {
         }
         results.add(CheckResult.warning("start", "with " + setting + ": " + e.getMessage(), ""));
       } finally {
-        if (clusters.home().folder(name).exists()) {
-          clusters.open(clusters.home().folder(name)).down(true, STOP_MILLIS, Progress.NONE);
-        }
+        clusters.discard(name);
       }
     }
     if (results.stream().anyMatch(result -> result.check().equals("start"))) {

@@ -77,6 +77,11 @@ public record ExitFile(ClusterFolder folder, NodeId node) {
     ClusterFolder.writePrivately(logStartFile(), Long.toString(logSize()));
   }
 
+  /** Returns true if mqctl has started the node, and has not ended it since. */
+  public boolean exists() {
+    return Files.exists(path());
+  }
+
   /** Is called before mqctl ends a node that runs. */
   public void delete() {
     try {
@@ -95,7 +100,7 @@ public record ExitFile(ClusterFolder folder, NodeId node) {
       if (Containers.of(state, node).isPresent()) {
         List<End> ends = ofContainer(new Containers(folder, state).own(node).resolve("exits"));
         // After a start that mqctl has ended, an earlier exit is no longer why the node is down.
-        return Files.exists(path()) ? ends : ends.stream().filter(End::isRestarted).toList();
+        return exists() ? ends : ends.stream().filter(End::isRestarted).toList();
       }
       String code = Files.readString(path()).strip();
       long millis = Files.getLastModifiedTime(path()).toMillis();

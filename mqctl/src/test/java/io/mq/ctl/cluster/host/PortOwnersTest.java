@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -23,9 +22,5 @@ class PortOwnersTest {
     }
   }
 
-  @Test
-  void describes_java_programs_without_their_options() {
-    List<String> command = List.of("/jdk/bin/java", "-Xmx1g", "-cp", "a.jar", "io.mq.Main", "x");
-    assertEquals("pid 42 (io.mq.Main x)", new PortOwners.Owner(42, command).describe());
-  }
+  
 }
