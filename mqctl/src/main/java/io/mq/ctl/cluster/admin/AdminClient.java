@@ -21,6 +21,7 @@ import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.AdminState;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.ErrorCode.RetryRule;
+import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -186,6 +187,15 @@ public final class AdminClient implements AutoCloseable {
     return answer.isSuccess()
         || code.equals(ErrorCode.QUEUE_EMPTY.name())
         || code.equals(ErrorCode.TOPIC_UNKNOWN.name());
+  }
+
+  /** Returns the recent events of a node. Waits as for a change, because nobody asks again. */
+  public List<NodeEvent> events(NodeRecord node) throws IOException {
+    List<NodeEvent> events = new ArrayList<>();
+    for (JsonObject each : act(node, HttpRequest.of("GET", "/admin/events")).objects("events")) {
+      events.add(each.as(NodeEvent.class));
+    }
+    return events;
   }
 
   /** Returns the active faults of a node. */

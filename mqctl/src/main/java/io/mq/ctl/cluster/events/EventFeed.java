@@ -1,7 +1,6 @@
 package io.mq.ctl.cluster.events;
 
 import io.mq.ctl.cluster.host.Host;
-import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.Route;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -16,12 +15,9 @@ import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -50,7 +46,6 @@ public final class EventFeed implements AutoCloseable {
   public static final String BACK = "answers again";
 
   private static final long CONNECT_MILLIS = 300;
-  private static final long RECALL_MILLIS = 5_000;
 
   /** Longer than the interval of the nodes' keep-alives. */
   private static final long SILENCE_MILLIS = 12_000;
@@ -92,55 +87,6 @@ public final class EventFeed implements AutoCloseable {
             .readTimeout(SILENCE_MILLIS, TimeUnit.MILLISECONDS)
             .followRedirects(false)
             .build();
-  }
-
-  /**
-   * The recent events of a cluster.
-   *
-   * @param missing the nodes that could not be asked for theirs
-   */
-  record Past(List<NodeEvent> events, List<NodeId> missing) {}
-
-  /** Returns the recent events of all nodes that answer. */
-  Past recall() {
-    ClusterState state = cluster.get();
-    Map<NodeId, RunState> states = Host.of(state).states(state.nodes());
-    Map<NodeId, CompletableFuture<Optional<List<NodeEvent>>>> answers = new TreeMap<>();
-    for (NodeRecord node : state.nodes()) {
-      // A paused node would accept the connection, and let the request time out. The port of a
-      // stopped one may belong to another cluster by now.
-      RunState run = states.get(node.id());
-      boolean isSilent = node.servesAdminApi() && (run == RunState.PAUSED || run == RunState.DOWN);
-      answers.put(
-          node.id(),
-          CompletableFuture.supplyAsync(
-              () -> isSilent ? Optional.empty() : recall(state, node), threads));
-    }
-    return new Past(
-        answers.values().stream()
-            .flatMap(answer -> answer.join().orElse(List.of()).stream())
-            .toList(),
-        answers.keySet().stream().filter(node -> answers.get(node).join().isEmpty()).toList());
-  }
-
-  private Optional<List<NodeEvent>> recall(ClusterState state, NodeRecord node) {
-    Request request = request(state, node, "").build();
-    OkHttpClient brief =
-        http.newBuilder()
-            .callTimeout(RECALL_MILLIS + http.connectTimeoutMillis(), TimeUnit.MILLISECONDS)
-            .build();
-    try (Response response = new HttpCalls(brief, state.credentials()).newCall(request).execute()) {
-      if (!response.isSuccessful()) {
-        return Optional.empty();
-      }
-      List<NodeEvent> events = new ArrayList<>();
-      for (JsonObject each : Json.parse(response.body().string()).objects("events")) {
-        events.add(each.as(NodeEvent.class));
-      }
-      return Optional.of(events);
-    } catch (IOException e) {
-      return Optional.empty();
-    }
   }
 
   /**
@@ -190,11 +136,7 @@ public final class EventFeed implements AutoCloseable {
     }
   }
 
-  private static Request.Builder request(ClusterState state, NodeRecord node, String query) {
-    return new Request.Builder()
-        .url(node.adminUrl() + "/admin/events" + query)
-        .header("Authorization", "Bearer " + state.adminToken());
-  }
+  
 
   @Override
   public synchronized void close() {
@@ -257,8 +199,11 @@ public final class EventFeed implements AutoCloseable {
     }
 
     private void read() throws IOException {
+      String query = checkpoints == null ? "" : "?checkpoints=true";
       Request request =
-          request(state, state.node(node.id()), checkpoints == null ? "" : "?checkpoints=true")
+          new Request.Builder()
+              .url(state.node(node.id()).adminUrl() + "/admin/events" + query)
+              .header("Authorization", "Bearer " + state.adminToken())
               .header("Accept", "text/event-stream")
               .header("Last-Event-ID", Long.toString(lastId))
               .build();

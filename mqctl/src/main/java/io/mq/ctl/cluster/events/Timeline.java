@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.events;
 
+import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterFolder;
@@ -8,6 +9,7 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.client.CallThreads;
 import io.mq.shared.events.EventFile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
@@ -24,6 +26,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -68,24 +72,42 @@ public final class Timeline implements AutoCloseable {
   /** Returns what the nodes remember, and what the cluster's folder holds. */
   public Past read() {
     ClusterState state = cluster.get();
-    EventFeed.Past answered = feed.recall();
-    Set<NodeEvent> events = new LinkedHashSet<>(answered.events());
+    Map<NodeId, List<NodeEvent>> answers = recall(state);
+    Set<NodeEvent> events = new LinkedHashSet<>();
+    answers.values().forEach(events::addAll);
     state.nodeIds().forEach(node -> events.addAll(read(folder.events(node))));
     // These come last, so that they include the cause of every event above.
     Map<NodeId, List<ExitFile.End>> ends = ends(state);
     events.addAll(exits(ends));
     events.addAll(read(actions));
-    return new Past(inOrder(events), gaps(state, answered.missing(), ends));
+    return new Past(inOrder(events), gaps(state, answers.keySet(), ends));
   }
 
   /** Saves the events that only the sidecar of another program has, before it is stopped. */
   public void save() {
-    List<NodeEvent> events = feed.recall().events();
-    for (NodeId node : cluster.get().nodeIds()) {
-      folder
-          .events(node)
-          .append(events.stream().filter(event -> node.toString().equals(event.node())).toList());
+    recall(cluster.get()).forEach((node, events) -> folder.events(node).append(events));
+  }
+
+  /** Returns the recent events of each node that answers. */
+  private static Map<NodeId, List<NodeEvent>> recall(ClusterState state) {
+    Map<NodeId, List<NodeEvent>> answers = new ConcurrentSkipListMap<>();
+    try (AdminClient admin = new AdminClient(state);
+        ExecutorService threads = CallThreads.open()) {
+      for (NodeRecord node : state.nodes()) {
+        // The port of a stopped mqnode may belong to another cluster by now.
+        if (!node.servesAdminApi() || Host.of(state).isAlive(node)) {
+          threads.execute(
+              () -> {
+                try {
+                  answers.put(node.id(), admin.events(node));
+                } catch (IOException e) {
+                  // The gaps name it.
+                }
+              });
+        }
+      }
     }
+    return answers;
   }
 
   private static List<NodeEvent> read(EventFile file) {
@@ -118,7 +140,7 @@ public final class Timeline implements AutoCloseable {
   }
 
   private List<String> gaps(
-      ClusterState state, List<NodeId> silent, Map<NodeId, List<ExitFile.End>> ends) {
+      ClusterState state, Set<NodeId> answering, Map<NodeId, List<ExitFile.End>> ends) {
     List<String> gaps = new ArrayList<>();
     if (state.attachment().isPresent()) {
       gaps.add(
@@ -127,7 +149,10 @@ public final class Timeline implements AutoCloseable {
     } else if (!state.kind().isMqnode()) {
       gaps.add("mqctl polls these nodes, so it may see a change late, or miss a brief one.");
     }
-    List<NodeId> missing = silent.stream().filter(id -> !isSaved(state, state.node(id))).toList();
+    List<NodeId> missing =
+        state.nodeIds().stream()
+            .filter(id -> !answering.contains(id) && !isSaved(state, state.node(id)))
+            .toList();
     if (!missing.isEmpty()) {
       gaps.add(
           NodeNames.join(", ", missing)

@@ -1,18 +1,14 @@
 package io.mq.ctl.cluster.explain;
 
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.fault.Partition;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Tells which nodes can reach each other, from the state of their links and their faults. */
 public final class Connections {
@@ -56,31 +52,8 @@ public final class Connections {
         .anyMatch(fault -> fault.cutsAllTraffic() && fault.touches(way, peer));
   }
 
-  /** Returns the groups of nodes that can reach each other, directly or not; largest first. */
-  List<SortedSet<NodeId>> groups() {
-    List<SortedSet<NodeId>> groups = new ArrayList<>();
-    TreeSet<NodeId> left = new TreeSet<>(answering.keySet());
-    while (!left.isEmpty()) {
-      SortedSet<NodeId> group = reached(left.first());
-      left.removeAll(group);
-      groups.add(group);
-    }
-    groups.sort(Comparator.comparingInt(group -> -group.size()));
-    return groups;
-  }
-
-  private SortedSet<NodeId> reached(NodeId start) {
-    TreeSet<NodeId> seen = new TreeSet<>(List.of(start));
-    ArrayDeque<NodeId> next = new ArrayDeque<>(seen);
-    while (!next.isEmpty()) {
-      NodeId node = next.remove();
-      for (NodeId other : answering.keySet()) {
-        if (!seen.contains(other) && connected(node, other)) {
-          seen.add(other);
-          next.add(other);
-        }
-      }
-    }
-    return seen;
+  /** Returns the groups of nodes that can reach each other, directly or not. */
+  List<List<NodeId>> groups() {
+    return Partition.of(answering.keySet(), this::connected).groups();
   }
 }

@@ -3,6 +3,7 @@ package io.mq.ctl.cluster.explain;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.FoundingFindings;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.fault.Partition;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
@@ -15,9 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -105,10 +105,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     private final Connections connections;
     private final List<String> reasons = new ArrayList<>();
     private final TreeSet<NodeId> voters = new TreeSet<>();
-    private final TreeSet<NodeId> repairing = new TreeSet<>();
-    private final TreeSet<NodeId> diverged = new TreeSet<>();
-    private final TreeSet<NodeId> empty = new TreeSet<>();
-    private final TreeSet<NodeId> slow = new TreeSet<>();
+    private final List<NodeId> repairing;
+    private final List<NodeId> diverged;
     private final int majority;
 
     Reasoning(ClusterHealth health, Map<NodeId, List<FaultView>> faults, Set<NodeId> wiped) {
@@ -116,8 +114,14 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       this.wiped = wiped;
       this.faults = faults;
       this.connections = new Connections(health.nodes(), faults);
+      this.repairing = those(NodeHealth::isRepairing);
+      this.diverged = those(NodeHealth::hasDiverged);
       findVoters();
       this.majority = voters.size() / 2 + 1;
+    }
+
+    private List<NodeId> those(Predicate<NodeHealth> test) {
+      return health.nodes().stream().filter(test).map(NodeHealth::id).toList();
     }
 
     /** Trusts the serving node with the highest term and commit. If none answers, all vote. */
@@ -140,8 +144,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     }
 
     Diagnosis conclude() {
-      List<SortedSet<NodeId>> groups = groupsOfVoters();
-      int answering = groups.stream().mapToInt(SortedSet::size).sum();
+      List<List<NodeId>> groups = groupsOfVoters();
+      int answering = groups.stream().mapToInt(List::size).sum();
       health.pendingUpgrade().ifPresent(reasons::add);
       reasons.add(
           "%s of %s voters answer; a majority is %s."
@@ -153,7 +157,6 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       Optional<NodeHealth> leader = health.leader();
       boolean serves = serves();
       addOtherLeaders(leader.filter(_ -> serves));
-      addLongestLog();
       if (serves) {
         leader.get().state().ifPresent(this::addLaggingFollowers);
         leader.get().state().ifPresent(this::addFullQueues);
@@ -165,18 +168,19 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       return new Diagnosis(serves, verdict, reasons);
     }
 
-    private List<SortedSet<NodeId>> groupsOfVoters() {
-      List<SortedSet<NodeId>> groups = connections.groups();
-      groups.forEach(group -> group.retainAll(voters));
-      groups.removeIf(SortedSet::isEmpty);
-      groups.sort(Comparator.comparingInt(group -> -group.size()));
-      return groups;
+    /** Returns the voters that can reach each other, the largest group first. */
+    private List<List<NodeId>> groupsOfVoters() {
+      return connections.groups().stream()
+          .map(group -> group.stream().filter(voters::contains).toList())
+          .filter(group -> !group.isEmpty())
+          .sorted(Comparator.comparingInt(group -> -group.size()))
+          .toList();
     }
 
     Diagnosis summarize() {
       Diagnosis whole = conclude();
-      List<SortedSet<NodeId>> groups = groupsOfVoters();
-      int answering = groups.stream().mapToInt(SortedSet::size).sum();
+      List<List<NodeId>> groups = groupsOfVoters();
+      int answering = groups.stream().mapToInt(List::size).sum();
       String count =
           "%s of %s %s answer%s"
               .formatted(
@@ -223,14 +227,12 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       return facts;
     }
 
-    private static Optional<String> partition(List<SortedSet<NodeId>> groups) {
-      String sides =
-          groups.stream()
-              .sorted(Comparator.comparing(SortedSet::first))
-              .map(Diagnosis::names)
-              .collect(Collectors.joining(" | "));
-      return Optional.of("The network is partitioned: " + sides + ".")
-          .filter(_ -> groups.size() > 1);
+    private static Optional<String> partition(List<List<NodeId>> groups) {
+      Partition sides =
+          new Partition(groups.stream().sorted(Comparator.comparing(List::getFirst)).toList());
+      return groups.size() > 1
+          ? Optional.of("The network is partitioned: " + sides.describe() + ".")
+          : Optional.empty();
     }
 
     /** Returns the kinds of the active faults that cut no link, whose effect cannot be foreseen. */
@@ -261,8 +263,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
               .formatted(ready, health.nodes().size(), ready == 1 ? "is" : "are");
       if (hasRoles) {
         reasons.addFirst(verdict);
-        List<NodeId> leaders =
-            health.nodes().stream().filter(NodeHealth::claimsToLead).map(NodeHealth::id).toList();
+        List<NodeId> leaders = those(NodeHealth::claimsToLead);
         verdict =
             leaders.isEmpty()
                 ? "No node reports that it leads."
@@ -272,7 +273,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       return new Diagnosis(serves(), verdict, reasons);
     }
 
-    private String withoutLeader(int answering, List<SortedSet<NodeId>> groups) {
+    private String withoutLeader(int answering, List<List<NodeId>> groups) {
       if (health.awaitsInit()) {
         return "No leader is possible: the data directories are empty, and a new cluster waits for"
             + " mqctl cluster init.";
@@ -285,7 +286,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
             .formatted(
                 majority, voters.size(), answering + (answering == 1 ? " answers" : " answer"));
       }
-      SortedSet<NodeId> largest = groups.getFirst();
+      List<NodeId> largest = groups.getFirst();
       if (largest.size() < majority) {
         return "No leader is possible: %s voters must reach each other, and no group of them does."
             .formatted(majority);
@@ -295,6 +296,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         return "No node serves: %s voters must have the same queues, and those of %s differ."
             .formatted(majority, names(diverged));
       }
+      List<NodeId> empty = those(node -> node.state().filter(AdminState::awaitsInit).isPresent());
       if (largest.stream().filter(node -> !empty.contains(node)).count() < majority) {
         return ("No leader is possible: %s voters with data must reach each other, and %s none."
                 + RESCUE)
@@ -306,6 +308,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
                 + RESCUE)
             .formatted(majority, names(repairing) + (repairing.size() == 1 ? " has" : " have"));
       }
+      List<NodeId> slow = those(node -> node.state().map(AdminState::slowForceMillis).orElse(0L) > 0);
       if (largest.stream().filter(node -> !slow.contains(node)).count() < majority) {
         return ("No leader is possible: %s voters must fsync their votes in time, and the disks of"
                 + " %s are too slow.")
@@ -332,19 +335,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
     private void addCondition(NodeHealth node) {
       NodeId id = node.id();
-      if (node.isRepairing()) {
-        repairing.add(id);
-      }
-      if (node.hasDiverged()) {
-        diverged.add(id);
-      }
-      if (node.state().filter(AdminState::awaitsInit).isPresent()) {
-        empty.add(id);
-      }
       reasons.addAll(node.diskFindings());
-      if (node.state().filter(it -> it.slowForceMillis() > 0).isPresent()) {
-        slow.add(id);
-      }
       switch (node.condition()) {
         case UP -> {}
         case PAUSED -> reasons.add("%s is paused; mqctl resume %s.".formatted(id, id));
@@ -383,7 +374,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       }
     }
 
-    private void addConnections(List<SortedSet<NodeId>> groups) {
+    private void addConnections(List<List<NodeId>> groups) {
       partition(groups).ifPresent(reasons::add);
       for (NodeId from : voters) {
         for (NodeId to : voters) {
@@ -438,22 +429,6 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
                       + " it cannot commit, and puts to it wait.")
                   .formatted(node.id(), node.term(), supporters(node), voters.size()));
         }
-      }
-    }
-
-    private void addLongestLog() {
-      if (health.leader().isEmpty()) {
-        health
-            .states()
-            .max(
-                Comparator.comparingLong(AdminState::lastTerm)
-                    .thenComparingLong(AdminState::lastIndex))
-            .ifPresent(
-                state ->
-                    reasons.add(
-                        ("%s has the most complete log (term %s, index %s); only nodes whose log is"
-                                + " at least as complete as those of a majority can win.")
-                            .formatted(state.node(), state.lastTerm(), state.lastIndex())));
       }
     }
 

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
@@ -96,22 +95,18 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
       }
     }
     TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();
-    outgoing.forEach((node, peers) -> add(specs, node, effect, Direction.OUT, peers, options));
-    incoming.forEach((node, peers) -> add(specs, node, effect, Direction.IN, peers, options));
-    specs.replaceAll((_, faults) -> merged(faults));
+    outgoing.forEach(
+        (node, peers) -> {
+          // One fault does for both directions if they have the same peers.
+          Direction direction = incoming.remove(node, peers) ? Direction.BOTH : Direction.OUT;
+          specs.put(node, new ArrayList<>(List.of(spec(effect, direction, peers, options))));
+        });
+    incoming.forEach(
+        (node, peers) ->
+            specs
+                .computeIfAbsent(node, _ -> new ArrayList<>())
+                .add(spec(effect, Direction.IN, peers, options)));
     return new FaultPlan(specs);
-  }
-
-  private static void add(
-      Map<NodeId, List<FaultSpec>> specs,
-      NodeId node,
-      Effect effect,
-      Direction direction,
-      Collection<NodeId> peers,
-      Options options) {
-    specs
-        .computeIfAbsent(node, _ -> new ArrayList<>())
-        .add(spec(effect, direction, peers, options));
   }
 
   private static FaultSpec spec(
@@ -170,11 +165,5 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
         .toList();
   }
 
-  /** Merges an outgoing and an incoming fault with the same peers. */
-  private static List<FaultSpec> merged(List<FaultSpec> faults) {
-    if (faults.size() == 2 && faults.get(0).peers().equals(faults.get(1).peers())) {
-      return List.of(faults.getFirst().with(Direction.BOTH));
-    }
-    return faults;
-  }
+  
 }

@@ -19,7 +19,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Faults of several nodes that a person sees as one, such as the five blocks of a partition.
@@ -161,17 +160,6 @@ public record FaultSummary(
             (answering.contains(a) || answering.contains(b))
                 ? !isCut.test(a, b)
                 : answering.stream().allMatch(it -> isCut.test(it, a) == isCut.test(it, b));
-    List<List<NodeId>> groups = new ArrayList<>();
-    for (NodeId node : all) {
-      List<List<NodeId>> joined =
-          groups.stream()
-              .filter(group -> group.stream().anyMatch(it -> isJoined.test(it, node)))
-              .toList();
-      groups.removeAll(joined);
-      groups.add(
-          Stream.concat(Stream.of(node), joined.stream().flatMap(List::stream)).sorted().toList());
-    }
-    groups.sort(Comparator.comparing(List::getFirst));
-    return new Partition(groups);
+    return Partition.of(all, isJoined);
   }
 }

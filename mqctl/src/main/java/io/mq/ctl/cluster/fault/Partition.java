@@ -6,9 +6,11 @@ import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -59,6 +61,25 @@ public record Partition(List<List<NodeId>> groups) {
       throw invalid("these nodes are in no group: " + free, text);
     }
     return new Partition(List.copyOf(groups));
+  }
+
+  /**
+   * Returns the groups of nodes that are joined, directly or not, in the order of their first
+   * nodes. There may be only one.
+   */
+  public static Partition of(Collection<NodeId> nodes, BiPredicate<NodeId, NodeId> isJoined) {
+    List<List<NodeId>> groups = new ArrayList<>();
+    for (NodeId node : nodes) {
+      List<List<NodeId>> joined =
+          groups.stream()
+              .filter(group -> group.stream().anyMatch(it -> isJoined.test(it, node)))
+              .toList();
+      groups.removeAll(joined);
+      groups.add(
+          Stream.concat(Stream.of(node), joined.stream().flatMap(List::stream)).sorted().toList());
+    }
+    groups.sort(Comparator.comparing(List::getFirst));
+    return new Partition(groups);
   }
 
   /** Returns the ids and selectors in all groups of a partition. */
