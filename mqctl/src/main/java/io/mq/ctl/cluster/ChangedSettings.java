@@ -8,11 +8,7 @@ import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeTiming;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -99,16 +95,8 @@ public final class ChangedSettings {
       same.put("jvm_options", own.jvmOptions().equals(node.overrides().jvmOptions()));
     }
     same.put("data", data.equals(node.overrides().data()));
-    same.put(
-        "log", wanted.initial().map(it -> began(it, folder.initialFile(node.id()))).orElse(true));
+    String began = ClusterFolder.readOrEmpty(folder.initialFile(node.id()));
+    same.put("log", wanted.initial().map(it -> it.write().equals(began)).orElse(true));
     return same.keySet().stream().filter(name -> !same.get(name)).toList();
-  }
-
-  private static boolean began(InitialState wanted, Path saved) {
-    try {
-      return Files.readString(saved).equals(wanted.write());
-    } catch (IOException e) {
-      return false; // The node began with an empty log.
-    }
   }
 }

@@ -221,11 +221,11 @@ public final class Clusters {
     check(name, Host.load(home.folder(name)), file, backup);
   }
 
-  
-
   /** Gives a new cluster its TLS files, and the variables of mqctl that it remembers. */
   private ClusterState completed(ClusterState state, ClusterFile file, ClusterFolder folder) {
-    return folder.tls().with(state.with(NodeSetup.of(file, environment)), file.description().get(Fields.TLS));
+    return folder
+        .tls()
+        .with(state.with(NodeSetup.of(file, environment)), file.description().get(Fields.TLS));
   }
 
   private static void checkTls(Optional<ClusterState> existing, ClusterFile file) {

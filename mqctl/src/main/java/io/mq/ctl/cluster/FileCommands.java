@@ -36,7 +36,6 @@ public final class FileCommands {
 
   private static final String SET_UP = "setup.done";
   private static final long POLL_MILLIS = 25;
-  private static final int LOG_LINES = 8;
   private static final long VERSION_MILLIS = 20_000;
   private static final int MAX_VERSION_CHARS = 200;
 
@@ -62,7 +61,7 @@ public final class FileCommands {
           () -> !Host.of(state).isAlive(node) || Inside.listens(cluster.folder(), state, node))) {
         throw ClusterException.unreachable(
             "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
-                .formatted(node.id(), node.port(), timeoutMillis, tail(cluster.log(node.id()))));
+                .formatted(node.id(), node.port(), timeoutMillis, cluster.log(node.id()).quote(0)));
       }
       if (!Host.of(state).isAlive(node)) {
         return;
@@ -87,12 +86,7 @@ public final class FileCommands {
     String text;
     try (InputStream in =
         Files.newInputStream(
-            execute(
-                "version",
-                words,
-                valuesOfFirst(cluster),
-                cluster,
-                VERSION_MILLIS))) {
+            execute("version", words, valuesOfFirst(cluster), cluster, VERSION_MILLIS))) {
       text = new String(in.readNBytes(8_192), StandardCharsets.UTF_8);
     } catch (ClusterException | IOException e) {
       text = "unknown: " + e.getMessage().replaceAll("\\s+", " ");
@@ -159,18 +153,13 @@ public final class FileCommands {
     if (exitCode.isEmpty()) {
       throw ClusterException.unreachable(
           "the %s command did not end within %s ms.%s"
-              .formatted(name, timeoutMillis, tail(new NodeLog(log))));
+              .formatted(name, timeoutMillis, new NodeLog(log).quote(0)));
     }
     if (exitCode.getAsInt() != 0) {
       throw ClusterException.failed(
           "the %s command failed with exit code %s.%s"
-              .formatted(name, exitCode.getAsInt(), tail(new NodeLog(log))));
+              .formatted(name, exitCode.getAsInt(), new NodeLog(log).quote(0)));
     }
     return log;
-  }
-
-  private static String tail(NodeLog log) {
-    List<String> lines = log.tail(0, LOG_LINES);
-    return lines.isEmpty() ? "" : " Its output:\n  " + String.join("\n  ", lines);
   }
 }

@@ -49,7 +49,6 @@ public final class NodeProcesses {
   private static final int MAX_PAUSE_ATTEMPTS = 10;
   private static final long FOLLOW_MILLIS = 3_000;
   private static final long LINK_MILLIS = 30_000;
-  private static final int LOG_LINES = 8;
 
   private final Cluster cluster;
   private final Host host;
@@ -140,8 +139,6 @@ public final class NodeProcesses {
     return logOffsets.containsKey(node.id())
         && node.state().filter(state -> state.leader() == null).isPresent();
   }
-
-  
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
@@ -324,10 +321,7 @@ public final class NodeProcesses {
 
   /** The node's own error message. */
   private String output(NodeId node) {
-    List<String> lines = cluster.log(node).tail(logOffsets.getOrDefault(node, 0L), LOG_LINES);
-    return lines.isEmpty()
-        ? " It printed nothing."
-        : " Its output:\n  " + String.join("\n  ", lines);
+    return cluster.log(node).quote(logOffsets.getOrDefault(node, 0L));
   }
 
   /**

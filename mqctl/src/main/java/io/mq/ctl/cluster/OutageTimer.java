@@ -12,7 +12,6 @@ import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -96,11 +95,7 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
   }
 
   private static String read(ClusterFolder folder, NodeId node) {
-    try {
-      return Files.readString(file(folder, node));
-    } catch (IOException e) {
-      return "";
-    }
+    return ClusterFolder.readOrEmpty(file(folder, node));
   }
 
   /** Cancels the timer of a node, if it has one. Callers hold the cluster's lock. */

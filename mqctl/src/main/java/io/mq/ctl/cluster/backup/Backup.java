@@ -16,6 +16,7 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -102,8 +103,9 @@ public final class Backup {
               admin.backup(leader.get().node(), in -> BackupReader.verify(new Copied(in, out)));
           out.force(true);
           return received;
-        } catch (NotWritten e) {
-          throw e.reason;
+        } catch (UncheckedIOException e) {
+          throw e
+              .getCause(); // A failure of this machine's disk, which no other attempt would cure.
         } catch (IOException e) {
           retryable = !(e instanceof AdminClient.RefusedException refused) || refused.isRetryable();
           trouble = "the backup from " + leader.get().id() + " failed: " + e.getMessage();
@@ -127,17 +129,6 @@ public final class Backup {
       case java.nio.file.AccessDeniedException denied -> denied.getFile() + ": permission denied";
       default -> e.getMessage();
     };
-  }
-
-  /** A failure of this machine's disk, which another attempt would not cure. */
-  private static final class NotWritten extends IOException {
-    private static final long serialVersionUID = 1L;
-    private final IOException reason;
-
-    NotWritten(IOException reason) {
-      super(reason);
-      this.reason = reason;
-    }
   }
 
   /** Writes to a file what is read through it. */
@@ -168,7 +159,7 @@ public final class Backup {
             out.write(piece);
           }
         } catch (IOException e) {
-          throw new NotWritten(e);
+          throw new UncheckedIOException(e);
         }
       }
       return count;

@@ -116,11 +116,7 @@ public final class PodRestore {
 
   /** Returns true if a command with the same backup was interrupted after its last step. */
   private boolean hasBegun(Source source) {
-    try {
-      return Files.readString(receipt(cluster)).equals(source.summary().toString());
-    } catch (IOException e) {
-      return false;
-    }
+    return ClusterFolder.readOrEmpty(receipt(cluster)).equals(source.summary().toString());
   }
 
   /** Records that a cluster serves, so that no backup can be restored into it any more. */

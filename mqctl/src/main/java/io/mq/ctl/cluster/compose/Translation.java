@@ -113,7 +113,7 @@ final class Translation {
     warnOfNamesakes();
     Description description = description(folder, warnings);
     Optional<String> refusal = Container.diskRefusal(containers);
-    if (refusal.isPresent() && description.get(Fields.DISK_FAULTS) .isSupervised()) {
+    if (refusal.isPresent() && description.get(Fields.DISK_FAULTS).isSupervised()) {
       throw new ConfigException("x-mq.disk_faults: " + refusal.get());
     }
     return new ClusterFile(description.with(Fields.CONTAINERS, List.copyOf(containers)), nodes);

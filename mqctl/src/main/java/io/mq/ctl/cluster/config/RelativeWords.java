@@ -189,8 +189,7 @@ final class RelativeWords {
   }
 
   private boolean keepsData() {
-    return original.get(Fields.KEEPS_DATA)
-        || original.get(Fields.DISK_FAULTS) .isSupervised();
+    return original.get(Fields.KEEPS_DATA) || original.get(Fields.DISK_FAULTS).isSupervised();
   }
 
   private boolean isNamedLikeStore(Path file) {

@@ -20,10 +20,7 @@ import java.util.function.Function;
  * @param users see {@link Fields#USERS}
  */
 public record ServersFile(
-    ClusterFile cluster,
-    List<Server> servers,
-    Tls tls,
-    Optional<String> users) {
+    ClusterFile cluster, List<Server> servers, Tls tls, Optional<String> users) {
 
   private static final int PORT = 4001;
   private static final int INTERNAL_PORT = 5001;
@@ -88,7 +85,7 @@ public record ServersFile(
       }
       servers.add(server);
     }
-    
+
     return new ServersFile(
         cluster,
         servers,

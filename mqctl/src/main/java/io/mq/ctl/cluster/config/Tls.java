@@ -3,8 +3,7 @@ package io.mq.ctl.cluster.config;
 import java.util.Locale;
 
 /**
- * How far a cluster uses TLS, in ascending order. Nodes that mqctl starts get the matching
- * options.
+ * How far a cluster uses TLS, in ascending order. Nodes that mqctl starts get the matching options.
  */
 public enum Tls {
   OFF,

@@ -136,8 +136,6 @@ public final class EventFeed implements AutoCloseable {
     }
   }
 
-  
-
   @Override
   public synchronized void close() {
     closed = true;

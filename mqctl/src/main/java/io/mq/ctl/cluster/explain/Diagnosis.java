@@ -308,7 +308,8 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
                 + RESCUE)
             .formatted(majority, names(repairing) + (repairing.size() == 1 ? " has" : " have"));
       }
-      List<NodeId> slow = those(node -> node.state().map(AdminState::slowForceMillis).orElse(0L) > 0);
+      List<NodeId> slow =
+          those(node -> node.state().map(AdminState::slowForceMillis).orElse(0L) > 0);
       if (largest.stream().filter(node -> !slow.contains(node)).count() < majority) {
         return ("No leader is possible: %s voters must fsync their votes in time, and the disks of"
                 + " %s are too slow.")

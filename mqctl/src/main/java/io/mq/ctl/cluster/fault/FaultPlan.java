@@ -164,6 +164,4 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
                                 || !Collections.disjoint(spec.peers(), failed)))
         .toList();
   }
-
-  
 }

@@ -84,11 +84,7 @@ public record ExitFile(ClusterFolder folder, NodeId node) {
 
   /** Is called before mqctl ends a node that runs. */
   public void delete() {
-    try {
-      Files.deleteIfExists(path());
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot delete " + path() + ": " + e.getMessage() + ".");
-    }
+    ClusterFolder.deleteFile(path());
   }
 
   /**

@@ -37,7 +37,6 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
   private static final long MIN_START_MILLIS = 60_000;
   private static final long POLL_MILLIS = 20;
   private static final long STOP_TIMEOUT_MILLIS = 5_000;
-  private static final int LOG_LINES = 4;
 
   /** Delays buffer up to 64 MiB, and each direction of a connection up to 256 KiB. */
   private static final long HEAP_MIB = 192;
@@ -97,9 +96,7 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
       }
       problem = process.isAlive() ? "did not start in time" : "exited during startup";
     }
-    throw ClusterException.failed(
-        "the sidecar %s. Its output:\n  %s"
-            .formatted(problem, String.join("\n  ", log.tail(offset, LOG_LINES))));
+    throw ClusterException.failed("the sidecar " + problem + "." + log.quote(offset));
   }
 
   private List<String> command(String file) {

@@ -132,11 +132,7 @@ public final class ClusterFolder {
 
   /** Keeps a new cluster from being removed as the rest of a temporary one of the same name. */
   public void disown() {
-    try {
-      Files.deleteIfExists(ownerFile());
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
-    }
+    deleteFile(ownerFile());
   }
 
   public Path lockFile() {
@@ -288,11 +284,7 @@ public final class ClusterFolder {
   }
 
   public void dropBackup() {
-    try {
-      Files.deleteIfExists(backupFile());
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
-    }
+    deleteFile(backupFile());
   }
 
   /** Returns the options of mqnode that give a new node its first log or a backup. */
@@ -356,6 +348,24 @@ public final class ClusterFolder {
   public void delete(Progress progress) {
     TemporaryFolder.delete(folder);
     progress.deleted("Removed " + folder + ".");
+  }
+
+  /** Returns the text of a small file; an empty string if it is missing or cannot be read. */
+  public static String readOrEmpty(Path file) {
+    try {
+      return Files.readString(file);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  /** Deletes a file, unless it is missing. */
+  public static void deleteFile(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw ClusterException.failed("cannot delete " + e.getMessage() + ".");
+    }
   }
 
   /** Writes a file atomically, readable by its owner only. */

@@ -134,18 +134,14 @@ final class ClusterStateJson {
   private static Map<String, Object> program(ProgramState state, Map<String, Object> described) {
     Map<String, Object> json = new LinkedHashMap<>(described);
     json.put("controlPort", state.controlPort());
-    List<Map<String, Object>> proxies = new ArrayList<>();
-    for (ProgramState.Proxy proxy : state.proxies()) {
-      Map<String, Object> each = new LinkedHashMap<>();
-      each.put("from", proxy.from());
-      each.put("to", proxy.to());
-      each.put("reaches", proxy.reaches().word());
-      each.put("port", proxy.port());
-      proxies.add(each);
-    }
-    json.put("proxies", proxies);
+    json.put("proxies", state.proxies().stream().map(ClusterStateJson::proxy).toList());
     process(state.process(), json);
     return json;
+  }
+
+  private static Map<String, Object> proxy(ProgramState.Proxy it) {
+    return Json.object(
+        "from", it.from(), "to", it.to(), "reaches", it.reaches().word(), "port", it.port());
   }
 
   private static ProgramState program(JsonObject json, NodeSetup setup) throws IOException {

@@ -20,6 +20,7 @@ public record NodeLog(Path file, Runnable update) {
 
   private static final int MAX_TAIL_BYTES = 256 * 1024;
   private static final int MAX_COPY = 8 << 20;
+  private static final int QUOTED_LINES = 8;
 
   private static final Pattern JVM_OPTIONS =
       Pattern.compile("(Picked up (?:JAVA_TOOL|JDK_JAVA|_JAVA)_OPTIONS: )([^\\n]*)");
@@ -37,6 +38,14 @@ public record NodeLog(Path file, Runnable update) {
     } catch (IOException e) {
       return 0;
     }
+  }
+
+  /** Returns a sentence with the last lines behind {@code offset}, for the end of an error. */
+  public String quote(long offset) {
+    List<String> lines = tail(offset, QUOTED_LINES);
+    return lines.isEmpty()
+        ? " It printed nothing."
+        : " Its output:\n  " + String.join("\n  ", lines);
   }
 
   /** Returns up to {@code count} last lines behind {@code offset}. */

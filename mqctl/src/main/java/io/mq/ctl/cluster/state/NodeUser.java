@@ -40,7 +40,9 @@ public record NodeUser(UserPrincipal principal) {
    * @throws ClusterException if there is no such user
    */
   public static Optional<NodeUser> of(OtherProgram program) {
-    return program.description().find(Fields.USER)
+    return program
+        .description()
+        .find(Fields.USER)
         .filter(_ -> isRoot() && !program.isSandboxed())
         .map(NodeUser::named);
   }

@@ -341,8 +341,7 @@ public final class ServerFiles {
                 cluster.description().find(Fields.SHARED_PORT).orElse(0),
                 nodes)
             .with(NodeSetup.of(cluster, Map.of()));
-    return certificates.with(
-        state, file.tls());
+    return certificates.with(state, file.tls());
   }
 
   private void writeCertificates(ClusterState state, NodeRecord node, Path own) {

@@ -21,6 +21,4 @@ class PortOwnersTest {
           PortOwners.find(socket.getLocalPort()).map(PortOwners.Owner::pid));
     }
   }
-
-  
 }
