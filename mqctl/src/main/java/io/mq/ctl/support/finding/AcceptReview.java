@@ -26,31 +26,10 @@ public record AcceptReview(
   public static final String DRAFTS = "to-accept.yaml";
 
   private static final int MAX_PRINTED = 10;
-  private static final int MAX_NEAR_MISSES = 3;
+  private static final int MAX_QUOTED = 3;
 
   public List<FindingKey> open() {
     return unaccepted.stream().flatMap(List::stream).distinct().toList();
-  }
-
-  /** Returns a sentence for each entry that nearly accepts an open failure, by its line. */
-  private Map<Integer, String> nearMisses() {
-    Map<Integer, String> notes = new TreeMap<>();
-    for (FindingKey key : open().stream().limit(MAX_PRINTED).toList()) {
-      for (String failure : key.failures().stream().limit(MAX_PRINTED).toList()) {
-        for (AcceptedEntry entry : source.entries()) {
-          entry
-              .nearMiss(key.place(), failure)
-              .filter(_ -> notes.size() < MAX_NEAR_MISSES)
-              .ifPresent(
-                  why ->
-                      notes.putIfAbsent(
-                          entry.line(),
-                          "The entry in %s, line %d, does not accept \"%s\" at %s, because %s."
-                              .formatted(source.file(), entry.line(), failure, key.place(), why)));
-        }
-      }
-    }
-    return notes;
   }
 
   /** Returns its lines that name no cause, unless a failure has said no more than they do. */
@@ -79,7 +58,7 @@ public record AcceptReview(
             now.isEmpty()
                 ? "Remove it, and copy the new entry from a result that shows the finding."
                 : "If this is the finding that you have accepted, replace it with "
-                    + Excerpt.some(quoted, MAX_NEAR_MISSES)
+                    + Excerpt.some(quoted, MAX_QUOTED)
                     + ".");
   }
 
@@ -91,13 +70,9 @@ public record AcceptReview(
         .toList();
   }
 
-  /**
-   * Returns a sentence for each entry that is refused, nearly matches or is stale, or for the first
-   * of many.
-   */
-  public List<String> notes() {
+  /** Returns a sentence for each entry that is refused or stale, or for the first of many. */
+public List<String> notes() {
     List<String> notes = new ArrayList<>(refusals());
-    notes.addAll(nearMisses().values());
     for (AcceptedEntry entry :
         stale.stream()
             .limit(MAX_PRINTED)
@@ -147,30 +122,19 @@ public record AcceptReview(
   public Map<String, Object> asMap() {
     return Json.object(
         "accepted",
-        accepted.stream()
-            .map(
-                it ->
-                    asMap(
-                        it.place(),
-                        FindingKey.failures(List.of(it)),
-                        "reason",
-                        source.reason(it).orElseThrow()))
-            .toList(),
-        "stale_entries",
-        stale.stream()
-            .map(it -> asMap(it.place(), it.failures(), "line", (long) it.line()))
-            .toList(),
-        "to_accept",
-        open().stream()
-            .map(
-                it ->
-                    asMap(
-                        it.place(), FindingKey.failures(List.of(it)), "entry", draft(List.of(it))))
-            .toList());
-  }
+        accepted.stream().map(it -> asMap(it, "reason", source.reason(it).orElseThrow())).toList(),
+"stale_entries",
+stale.stream().map(AcceptReview::asMap).toList(),
+"to_accept",
+open().stream().map(it -> asMap(it, "entry", draft(List.of(it)))).toList());
+}
 
-  private static Map<String, Object> asMap(
-      String place, List<String> failures, String name, Object value) {
-    return Json.object("place", place, "finding", failures, name, value);
-  }
+private static Map<String, Object> asMap(FindingKey key, String name, String value) {
+List<String> failures = FindingKey.failures(List.of(key));
+return Json.object("place", key.place(), "finding", failures, name, value);
+}
+
+private static Map<String, Object> asMap(AcceptedEntry it) {
+return Json.object("place", it.place(), "finding", it.failures(), "line", (long) it.line());
+}
 }

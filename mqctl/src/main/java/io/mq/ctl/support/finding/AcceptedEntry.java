@@ -63,7 +63,11 @@ public record AcceptedEntry(
     String command = commands.getFirst();
     List<String> places = texts(entry, command);
     List<String> failures = texts(entry, FINDING).stream().map(FindingKey::oneLine).toList();
-    String reason = FindingKey.oneLine(text(entry, REASON, "say why the finding is acceptable"));
+    Optional<ConfigValue> given = entry.field(REASON);
+String reason = given.isPresent() ? FindingKey.oneLine(scalar(given.get(), REASON)) : "";
+if (reason.isEmpty()) {
+throw mistake(entry, "the field reason is missing or empty; say why the finding is acceptable");
+}
     return places.stream()
         .map(place -> new AcceptedEntry(entry.line(), command, place.strip(), failures, reason))
         .toList();
@@ -90,14 +94,6 @@ public record AcceptedEntry(
 
   private static ConfigException lacks(ConfigValue entry, String name) {
     return mistake(entry, "the entry has no " + name + "; copy it from the result");
-  }
-
-  private static String text(ConfigValue entry, String name, String advice) throws ConfigException {
-    String text = entry.field(name).isPresent() ? scalar(entry.fields().get(name), name) : "";
-    if (FindingKey.oneLine(text).isEmpty()) {
-      throw mistake(entry, "the field " + name + " is missing or empty; " + advice);
-    }
-    return text;
   }
 
   private static String scalar(ConfigValue value, String name) throws ConfigException {
@@ -151,25 +147,6 @@ public record AcceptedEntry(
             && (failure.startsWith("doubt")
                 || (written.startsWith("doubt")
                     && FailureMatch.spellsOutValues(written, failure))));
-  }
-
-  /** Says why it does not cover a failure, if only the place, the kind or a number differs. */
-  Optional<String> nearMiss(String otherPlace, String failure) {
-    for (String written : failures) {
-      Optional<String> why =
-          names(otherPlace) || (place.equals(ANY_TRIAL) && !FailureMatch.accepts(written, failure))
-              ? FailureMatch.difference(written, failure)
-              : Optional.of(
-                      place.equals(ANY_TRIAL)
-                          ? "an entry for any trial must spell out the compared values of a failed"
-                              + " test"
-                          : "it is for " + place)
-                  .filter(_ -> FailureMatch.accepts(written, failure));
-      if (why.isPresent()) {
-        return why;
-      }
-    }
-    return Optional.empty();
   }
 
   /**

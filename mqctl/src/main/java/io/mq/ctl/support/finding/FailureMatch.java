@@ -136,15 +136,6 @@ final class FailureMatch {
     return false;
   }
 
-  /** Says how a line that does not accept a failure differs from it, if that is only a little. */
-  static Optional<String> difference(String written, String failure) {
-    if (written.contains(":") && hasSameWords(withLabelOf(failure, written), failure)) {
-      return Optional.of("it accepts these words only as \"" + label(written) + "\"");
-    }
-    return Optional.of("it has other numbers, \"" + written + "\", so this may be another bug")
-        .filter(_ -> accepts(written.replaceAll("[0-9]+([.,][0-9]+)*", "#"), failure));
-  }
-
   /**
    * Returns true unless a wildcard of the line stands for a small number that a test has compared.
    */

@@ -298,24 +298,15 @@ class AcceptedFindingsTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      textBlock =
-          """
-          db:pause | doubt: got 0    | it is for db:kill
-          db:kill  | NOT BACK: got 0 | it accepts these words only as "doubt"
-          db:kill  | doubt: got 2    | it has other numbers, "doubt: got 0", so this may be another bug
-          """)
-  void an_entry_that_nearly_matches_is_named_with_the_reason(
-      String place, String failure, String why) throws Exception {
+  @CsvSource({"db:pause, doubt: got 0", "db:kill, NOT BACK: got 0", "db:kill, doubt: got 2"})
+  void a_failure_with_another_place_label_or_number_stays_open(String place, String failure)
+      throws Exception {
     AcceptedFindings file =
         read("- {search: 'db:kill', finding: 'doubt: got 0', reason: known}", "search");
 
     assertEquals(
-        List.of(
-            "The entry in %s, line 1, does not accept \"%s\" at %s, because %s."
-                .formatted(file.file(), failure, place, why)),
-        file.review(List.of(List.of(key(place, failure))), _ -> false).notes());
+        List.of(key(place, failure)),
+        file.review(List.of(List.of(key(place, failure))), _ -> false).open());
   }
 
   @Test
