@@ -171,8 +171,7 @@ final class Examination {
       workers.forEach(Worker::close);
       findings = explain(search);
     }
-    coverage = search.coverage(acceptance::excuses);
-    coverage = isInDoubt ? coverage.inDoubt() : coverage;
+    coverage = search.coverage(acceptance::excuses, isInDoubt);
     note(search.doubts(), search.warnings());
     if (coverage.all().work().total() == 0) {
       doubts.add(Doubt.Plain.NO_EVENT_APPLIES);
@@ -181,7 +180,7 @@ final class Examination {
   }
 
   private void search(Search search) throws IOException, InterruptedException {
-    Coverage all = search.coverage(_ -> false);
+    Coverage all = search.coverage(_ -> false, false);
     progress.note(
         "Recorded %d calls; checking %d states and %d failed calls of %d kinds%s."
             .formatted(

@@ -100,14 +100,6 @@ public record CrashResult(
       return new Coverage(log.calls().size(), Map.of(), Count.NONE, 0);
     }
 
-    /** Returns the same, for a recording that may lack states of any event. */
-    public Coverage inDoubt() {
-      Map<Event, Tally> doubted = new EnumMap<>(events);
-      doubted.replaceAll(
-          (_, tally) -> new Tally(tally.shapes(), tally.work(), tally.earlier(), true));
-      return new Coverage(calls, doubted, posixStates, statesAfterFailedCalls);
-    }
-
     public Tally of(Predicate<Event> isCounted) {
       return events.keySet().stream()
           .filter(isCounted)
