@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /**
  * Counts what happened to the messages. The lists of values stop at {@link #MAX_VALUES}.
@@ -40,130 +41,103 @@ public record Accounting(
 
   /** Returns the accounting of a set that lost this number of elements. */
   static Accounting ofLost(long elements) {
-    Counter counter = new Counter();
-    counter.lost = elements;
-    return counter.total();
+    List<String> none = List.of();
+    return new Accounting(0, 0, 0, 0, 0, 0, elements, 0, 0, 0, 0, none, none, none, none);
   }
 
-  /** Adds up the counts of all topics. For one thread. */
-  static final class Counter {
-
-    private long acknowledgedPuts;
-    private long refusedPuts;
-    private long unknownPuts;
-    private long deliveries;
-    private long emptyGets;
-    private long unknownGets;
-    private long lost;
-    private long unaccounted;
-    private long duplicated;
-    private long phantoms;
-    private long reordered;
-    private final List<String> lostValues = new ArrayList<>();
-    private final List<String> duplicatedValues = new ArrayList<>();
-    private final List<String> phantomValues = new ArrayList<>();
-    private final List<String> reorderedValues = new ArrayList<>();
-
-    void add(TopicHistory history) {
+  /** Adds up the counts of all topics. */
+  static Accounting of(List<TopicHistory> topics) {
+    long acknowledged = 0;
+    long delivered = 0;
+    long unaccounted = 0;
+    List<Operation> lost = new ArrayList<>();
+    List<Operation> duplicates = new ArrayList<>();
+    List<Operation> phantoms = new ArrayList<>();
+    List<Operation> reordered = new ArrayList<>();
+    for (TopicHistory history : topics) {
       for (int put = 0; put < history.puts.size(); put++) {
-        if (history.puts.get(put).outcome() == Outcome.OK) {
-          acknowledgedPuts++;
-        } else {
-          unknownPuts++;
-        }
-        if (history.gets[put] != null) {
-          deliveries++;
-        } else if (history.undelivered(put)) {
-          unaccounted++;
-        }
+        acknowledged += history.puts.get(put).outcome() == Outcome.OK ? 1 : 0;
+        delivered += history.gets[put] != null ? 1 : 0;
+        unaccounted += history.undelivered(put) ? 1 : 0;
       }
-      refusedPuts += history.refusedPuts.size();
-      deliveries += history.duplicates.size() + history.phantoms.size();
-      emptyGets += history.empties.size();
-      unknownGets += history.unknownGets.size();
-      duplicated += history.duplicates.size();
-      phantoms += history.phantoms.size();
-      history.duplicates.forEach(get -> addValue(duplicatedValues, get.value()));
-      history.phantoms.forEach(get -> addValue(phantomValues, get.value()));
+      duplicates.addAll(history.duplicates);
+      phantoms.addAll(history.phantoms);
       if (history.valuesUnique) {
-        countLost(history);
-        countReordered(history);
+        addLost(history, lost);
+        addReordered(history, reordered);
       }
     }
+    return new Accounting(
+        acknowledged,
+        count(topics, it -> it.refusedPuts),
+        count(topics, it -> it.puts) - acknowledged,
+        delivered + duplicates.size() + phantoms.size(),
+        count(topics, it -> it.empties),
+        count(topics, it -> it.unknownGets),
+        lost.size(),
+        unaccounted,
+        duplicates.size(),
+        phantoms.size(),
+        reordered.size(),
+        values(lost),
+        values(duplicates),
+        values(phantoms),
+        values(reordered));
+  }
 
-    /** Assigns the gets of unknown outcome to the undelivered messages by their deadlines. */
-    private void countLost(TopicHistory history) {
-      int called = 0;
-      int used = 0;
-      for (long deadline : deadlines(history)) {
-        while (called < history.unknownCall.length
-            && history.unknownCall[called] < (int) (deadline >>> 32)) {
-          called++;
-        }
-        if (used < called) {
-          used++;
-        } else {
-          lost++;
-          addValue(lostValues, history.puts.get((int) deadline).value());
-        }
+  private static long count(
+      List<TopicHistory> topics, Function<TopicHistory, List<Operation>> part) {
+    return topics.stream().mapToLong(topic -> part.apply(topic).size()).sum();
+  }
+
+  private static List<String> values(List<Operation> operations) {
+    return operations.stream().limit(MAX_VALUES).map(it -> String.valueOf(it.value())).toList();
+  }
+
+  /** Assigns the gets of unknown outcome to the undelivered messages by their deadlines. */
+  private static void addLost(TopicHistory history, List<Operation> lost) {
+    int called = 0;
+    int used = 0;
+    for (long deadline : deadlines(history)) {
+      while (called < history.unknownCall.length
+          && history.unknownCall[called] < (int) (deadline >>> 32)) {
+        called++;
+      }
+      if (used < called) {
+        used++;
+      } else {
+        lost.add(history.puts.get((int) deadline));
       }
     }
+  }
 
-    /**
-     * Returns deadlines like {@link Overtaking#undeliveredByDeadline}, but also from empty gets: a
-     * message acknowledged before an empty get was called is gone before that get returned.
-     */
-    private static long[] deadlines(TopicHistory history) {
-      Overtaking overtaking = new Overtaking(history);
-      int[] firstEmptyEnd = new int[history.empties.size() + 1];
-      firstEmptyEnd[history.empties.size()] = TopicHistory.NEVER;
-      for (int empty = history.empties.size() - 1; empty >= 0; empty--) {
-        firstEmptyEnd[empty] = Math.min(firstEmptyEnd[empty + 1], history.emptyReturn[empty]);
-      }
-      return overtaking.undeliveredByDeadline(
-          u -> firstEmptyEnd[-Arrays.binarySearch(history.emptyCall, history.putReturn[u]) - 1]);
+  /**
+   * Returns deadlines like {@link Overtaking#undeliveredByDeadline}, but also from empty gets: a
+   * message acknowledged before an empty get was called is gone before that get returned.
+   */
+  private static long[] deadlines(TopicHistory history) {
+    Overtaking overtaking = new Overtaking(history);
+    int[] firstEmptyEnd = new int[history.empties.size() + 1];
+    firstEmptyEnd[history.empties.size()] = TopicHistory.NEVER;
+    for (int empty = history.empties.size() - 1; empty >= 0; empty--) {
+      firstEmptyEnd[empty] = Math.min(firstEmptyEnd[empty + 1], history.emptyReturn[empty]);
     }
+    return overtaking.undeliveredByDeadline(
+        u -> firstEmptyEnd[-Arrays.binarySearch(history.emptyCall, history.putReturn[u]) - 1]);
+  }
 
-    /** A producer puts one message after the other, so its later puts begin after the return. */
-    private void countReordered(TopicHistory history) {
-      Map<String, int[]> firstReturnByProducer = new HashMap<>();
-      for (int u = history.puts.size() - 1; u >= 0; u--) {
-        Operation put = history.puts.get(u);
-        int[] firstReturn =
-            firstReturnByProducer.computeIfAbsent(
-                put.process(), _ -> new int[] {TopicHistory.NEVER});
-        boolean acknowledged = history.putReturn[u] != TopicHistory.NEVER;
-        if (acknowledged && history.gets[u] != null && firstReturn[0] < history.getCall[u]) {
-          reordered++;
-          addValue(reorderedValues, put.value());
-        }
-        firstReturn[0] = Math.min(firstReturn[0], history.getReturn[u]);
+  /** A producer puts one message after the other, so its later puts begin after the return. */
+  private static void addReordered(TopicHistory history, List<Operation> reordered) {
+    Map<String, int[]> firstReturnByProducer = new HashMap<>();
+    for (int u = history.puts.size() - 1; u >= 0; u--) {
+      Operation put = history.puts.get(u);
+      int[] firstReturn =
+          firstReturnByProducer.computeIfAbsent(put.process(), _ -> new int[] {TopicHistory.NEVER});
+      boolean acknowledged = history.putReturn[u] != TopicHistory.NEVER;
+      if (acknowledged && history.gets[u] != null && firstReturn[0] < history.getCall[u]) {
+        reordered.add(put);
       }
-    }
-
-    private static void addValue(List<String> values, Object value) {
-      if (values.size() < MAX_VALUES) {
-        values.add(String.valueOf(value));
-      }
-    }
-
-    Accounting total() {
-      return new Accounting(
-          acknowledgedPuts,
-          refusedPuts,
-          unknownPuts,
-          deliveries,
-          emptyGets,
-          unknownGets,
-          lost,
-          unaccounted,
-          duplicated,
-          phantoms,
-          reordered,
-          List.copyOf(lostValues),
-          List.copyOf(duplicatedValues),
-          List.copyOf(phantomValues),
-          List.copyOf(reorderedValues));
+      firstReturn[0] = Math.min(firstReturn[0], history.getReturn[u]);
     }
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The conditions that make a topic's history invalid. See {@code package-info.java}. */
-public final class Conditions {
+final class Conditions {
 
   /** Returns the first violation of one condition, if any. */
   interface Condition {
@@ -75,24 +75,15 @@ public final class Conditions {
     }
     Operation get = history.phantoms.getFirst();
     Sentence delivered = Sentence.of("%s was delivered %s", get.value(), at(get.returnNanos()));
-    return Optional.of(
-        history.refusedPuts.stream()
-            .filter(put -> put.value().equals(get.value()))
-            .findFirst()
-            .map(
-                put ->
-                    new Violation(
-                        Kind.PHANTOM,
-                        history.topic,
-                        delivered.plus(" although its put was refused %s.", at(put.returnNanos())),
-                        List.of(put, get)))
-            .orElseGet(
-                () ->
-                    new Violation(
-                        Kind.PHANTOM,
-                        history.topic,
-                        delivered.plus(" but was never put to this topic."),
-                        List.of(get))));
+    for (Operation put : history.refusedPuts) {
+      if (put.value().equals(get.value())) {
+        Sentence refused =
+            delivered.plus(" although its put was refused %s.", at(put.returnNanos()));
+        return Optional.of(new Violation(Kind.PHANTOM, history.topic, refused, List.of(put, get)));
+      }
+    }
+    Sentence neverPut = delivered.plus(" but was never put to this topic.");
+    return Optional.of(new Violation(Kind.PHANTOM, history.topic, neverPut, List.of(get)));
   }
 
   /** Condition 2: more gets than puts have the same value. */
@@ -243,11 +234,7 @@ public final class Conditions {
 
   /** Returns {@code m1, m2, m3 and 4 more}. */
   static String values(List<Operation> operations) {
-    return names(operations.stream().map(o -> String.valueOf(o.value())).toList());
-  }
-
-  /** Returns {@code m1, m2, m3 and 4 more}. */
-  public static String names(List<String> names) {
+    List<String> names = operations.stream().map(o -> String.valueOf(o.value())).toList();
     String first = String.join(", ", names.subList(0, Math.min(MAX_NAMES, names.size())));
     int more = names.size() - MAX_NAMES;
     return more > 0 ? first + " and " + more + " more" : first;

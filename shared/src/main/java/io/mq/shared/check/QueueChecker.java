@@ -48,15 +48,10 @@ public final class QueueChecker {
     for (Operation operation : operations) {
       topics.computeIfAbsent(operation.topic(), _ -> new ArrayList<>()).add(operation);
     }
-    Accounting.Counter accounting = new Accounting.Counter();
-
-    topics.forEach(
-        (topic, all) -> {
-          TopicHistory history = new TopicHistory(topic, all);
-          check(history, findings);
-          accounting.add(history);
-        });
-    findings.account(accounting.total());
+    List<TopicHistory> histories = new ArrayList<>();
+    topics.forEach((topic, all) -> histories.add(new TopicHistory(topic, all)));
+    histories.forEach(history -> check(history, findings));
+    findings.account(Accounting.of(histories));
   }
 
   private void check(TopicHistory history, Findings findings) {

@@ -4,7 +4,9 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The operations of one topic, as parallel arrays over its puts in the order of their calls. Times
@@ -15,6 +17,8 @@ final class TopicHistory {
 
   /** The position of events that do not happen. */
   static final int NEVER = Integer.MAX_VALUE;
+
+  private static final int NONE = -1;
 
   final String topic;
 
@@ -74,11 +78,7 @@ final class TopicHistory {
     getReturn = new int[puts.size()];
     Arrays.fill(getCall, NEVER);
     Arrays.fill(getReturn, NEVER);
-    ValueTable table = new ValueTable(puts);
-    valuesUnique = table.unique();
-    for (Operation get : delivered) {
-      deliver(get, table);
-    }
+    valuesUnique = assign(delivered);
   }
 
   private void add(List<Operation> operations, List<Operation> delivered) {
@@ -101,17 +101,29 @@ final class TopicHistory {
     }
   }
 
-  private void deliver(Operation get, ValueTable table) {
-    int put = table.claim(get.value());
-    if (put == ValueTable.NO_SUCH_VALUE) {
-      phantoms.add(get);
-    } else if (put == ValueTable.ALL_CLAIMED) {
-      duplicates.add(get);
-    } else {
-      gets[put] = get;
-      getCall[put] = position(get.callIndex());
-      getReturn[put] = position(get.returnIndex());
+  /** Gives each get the first put of its value that is left. Returns true if values are unique. */
+  private boolean assign(List<Operation> delivered) {
+    // The puts of one value form a chain, which ends with NONE.
+    Map<Object, Integer> firstLeft = new HashMap<>(2 * puts.size());
+    int[] next = new int[puts.size()];
+    for (int put = puts.size() - 1; put >= 0; put--) {
+      Integer later = firstLeft.put(puts.get(put).value(), put);
+      next[put] = later == null ? NONE : later;
     }
+    for (Operation get : delivered) {
+      Integer put = firstLeft.get(get.value());
+      if (put == null) {
+        phantoms.add(get);
+      } else if (put == NONE) {
+        duplicates.add(get);
+      } else {
+        firstLeft.put(get.value(), next[put]);
+        gets[put] = get;
+        getCall[put] = position(get.callIndex());
+        getReturn[put] = position(get.returnIndex());
+      }
+    }
+    return firstLeft.size() == puts.size();
   }
 
   /** Returns true if this put was acknowledged and no get returned its value. */
@@ -164,90 +176,5 @@ final class TopicHistory {
 
   private int[] returns(List<Operation> operations) {
     return operations.stream().mapToInt(operation -> position(operation.returnIndex())).toArray();
-  }
-
-  /**
-   * Assigns gets to puts by value. An open-addressing hash table of put numbers, without an object
-   * per entry; puts with the same value form a chain.
-   */
-  private static final class ValueTable {
-
-    static final int NO_SUCH_VALUE = -1;
-
-    static final int ALL_CLAIMED = -2;
-
-    private static final int NONE = -1;
-
-    private final List<Operation> puts;
-    private final int[] slots;
-
-    /** The next put with the same value, by put. */
-    private final int[] next;
-
-    /** The last put with the same value, by the first one. */
-    private final int[] last;
-
-    /** The next put to assign, by the first one with its value. */
-    private final int[] unclaimed;
-
-    private boolean unique = true;
-
-    ValueTable(List<Operation> puts) {
-      this.puts = puts;
-      this.slots = new int[Integer.highestOneBit(Math.max(1, puts.size())) * 4];
-      this.next = new int[puts.size()];
-      this.last = new int[puts.size()];
-      this.unclaimed = new int[puts.size()];
-      Arrays.fill(slots, NONE);
-      Arrays.fill(next, NONE);
-      for (int put = 0; put < puts.size(); put++) {
-        insert(put);
-      }
-    }
-
-    private void insert(int put) {
-      int slot = slotOf(puts.get(put).value());
-      int first = slots[slot];
-      if (first == NONE) {
-        slots[slot] = put;
-        last[put] = put;
-        unclaimed[put] = put;
-      } else {
-        next[last[first]] = put;
-        last[first] = put;
-        unique = false;
-      }
-    }
-
-    boolean unique() {
-      return unique;
-    }
-
-    /**
-     * Returns the first put with this value that has not been claimed; {@link #NO_SUCH_VALUE} or
-     * {@link #ALL_CLAIMED} if there is none.
-     */
-    int claim(Object value) {
-      int first = slots[slotOf(value)];
-      if (first == NONE) {
-        return NO_SUCH_VALUE;
-      }
-      int put = unclaimed[first];
-      if (put == NONE) {
-        return ALL_CLAIMED;
-      }
-      unclaimed[first] = next[put];
-      return put;
-    }
-
-    private int slotOf(Object value) {
-      int mask = slots.length - 1;
-      int hash = value.hashCode() * 0x9E3779B9;
-      int slot = (hash ^ (hash >>> 15)) & mask;
-      while (slots[slot] != NONE && !puts.get(slots[slot]).value().equals(value)) {
-        slot = (slot + 1) & mask;
-      }
-      return slot;
-    }
   }
 }

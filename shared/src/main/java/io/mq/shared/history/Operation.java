@@ -42,22 +42,16 @@ public record Operation(
   /** The operations of queues and registers, which the checkers of linearizability execute. */
   public enum Kind {
     /** Put a message at the end of a topic. */
-    ENQUEUE("enqueue"),
+    ENQUEUE,
     /** Take the first message of a topic. */
-    DEQUEUE("dequeue"),
-    CREATE_TOPIC("create-topic"),
-    READ("read"),
-    WRITE("write"),
+    DEQUEUE,
+    CREATE_TOPIC,
+    READ,
+    WRITE,
     /** Compare-and-set. Its argument is a list of the expected and the new value. */
-    CAS("cas"),
+    CAS,
     /** Any other operation, which only its workload understands. */
-    OTHER("other");
-
-    private final String f;
-
-    Kind(String f) {
-      this.f = f;
-    }
+    OTHER;
 
     /** Returns the kind of the operations with this name. */
     public static Kind of(String f) {
@@ -89,7 +83,7 @@ public record Operation(
     /** Returns the name in a history file, such as {@code create-topic}. */
     @Override
     public String toString() {
-      return f;
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 

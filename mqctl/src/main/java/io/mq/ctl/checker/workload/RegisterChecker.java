@@ -23,29 +23,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Checks that a register is linearizable. */
-public final class RegisterChecker {
+/**
+ * Checks that a register is linearizable.
+ *
+ * @param start the register before the first operation
+ * @param isStartKnown false if its value is a guess, so that a proof need not go back to it
+ */
+record RegisterChecker(CheckSettings settings, Register start, boolean isStartKnown) {
 
   private static final List<Operation.Kind> KINDS =
       List.of(Operation.Kind.READ, Operation.Kind.WRITE, Operation.Kind.CAS);
 
-  private final CheckSettings settings;
-  private final Register start;
-  private final boolean isStartKnown;
-
-  /**
-   * Creates a checker with these limits, for registers that begin with a value or with null.
-   *
-   * @param isStartKnown false if that value is a guess, so that a proof need not go back to it
-   */
-  public RegisterChecker(CheckSettings settings, Object initial, boolean isStartKnown) {
-    this.isStartKnown = isStartKnown;
-    this.settings = settings;
-    this.start = new Register(true, initial);
-  }
-
   /** Checks the operations on one key, which must be in the order of their calls. */
-  public void check(String key, List<Operation> operations, Findings findings) {
+  void check(String key, List<Operation> operations, Findings findings) {
     for (Operation operation : operations) {
       if (!KINDS.contains(operation.kind())) {
         findings.undecided("a register has no operation " + operation.f());

@@ -5,6 +5,7 @@ import static io.mq.shared.check.LinearizationSearch.seenValue;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Findings;
+import io.mq.shared.check.Model.Register;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -84,7 +85,7 @@ final class RegisterStart {
   private static CheckReport check(
       Map<String, List<Operation>> keys, Object initial, boolean isKnown, CheckSettings settings) {
     Findings findings = new Findings(settings.withMinimum(0));
-    RegisterChecker checker = new RegisterChecker(settings, initial, isKnown);
+    RegisterChecker checker = new RegisterChecker(settings, new Register(true, initial), isKnown);
     keys.forEach((key, operations) -> checker.check(key, operations, findings));
     return findings.report(List.of(), "");
   }

@@ -82,8 +82,6 @@ record SecondOpinion(History history, UnaryOperator<String> doubt, Optional<Stri
     History.Header own = history.header();
     Map<String, String> options = new HashMap<>(own.options());
     options.put(Options.INITIAL, Values.json(start));
-    History.Header header =
-        new History.Header(own.version(), own.workload(), own.seed(), own.clock(), options);
     String value = Values.show(start);
     String doubt =
         "reads found "
@@ -95,7 +93,7 @@ record SecondOpinion(History history, UnaryOperator<String> doubt, Optional<Stri
             + value
             + "; otherwise reading it is an anomaly.";
     return new SecondOpinion(
-        new History(header, history.operations(), history.faults(), history.truncated()),
+        new History(own.with(options), history.operations(), history.faults(), history.truncated()),
         _ -> doubt,
         Optional.of(premise).filter(_ -> TransactionStart.isReadFirst(history, start)));
   }

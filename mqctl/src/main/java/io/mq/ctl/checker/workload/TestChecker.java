@@ -2,6 +2,7 @@ package io.mq.ctl.checker.workload;
 
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.checker.workload.TestsWorkload.State;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.Findings;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
@@ -164,7 +165,7 @@ final class TestChecker {
         history.faultsDuring(test).stream()
             .map(fault -> fault.action() + " of " + fault.node())
             .toList();
-    return faults.isEmpty() ? " after a fault" : " during " + some(faults);
+    return faults.isEmpty() ? " after a fault" : " during " + Excerpt.some(faults, MAX_NAMED);
   }
 
   private void checkAfter(Operation test) {
@@ -290,7 +291,7 @@ final class TestChecker {
     findings.proven(
         "%d of %d tests passed".formatted(passed(tests).count(), tests.size())
             + (held.isEmpty() ? "" : "; assertions that held: " + held.size())
-            + (untested.isEmpty() ? "" : "; not tested: " + some(untested)));
+            + (untested.isEmpty() ? "" : "; not tested: " + Excerpt.some(untested, MAX_NAMED)));
   }
 
   private Set<String> topics(State state) {
@@ -309,10 +310,5 @@ final class TestChecker {
                 .map(TestsWorkload::assertion),
             history.operations().stream().filter(TestsWorkload.SKIP::is).map(Operation::topic))
         .toList();
-  }
-
-  private static String some(List<String> names) {
-    return String.join(", ", names.subList(0, Math.min(MAX_NAMED, names.size())))
-        + (names.size() > MAX_NAMED ? " and " + (names.size() - MAX_NAMED) + " more" : "");
   }
 }

@@ -1,8 +1,8 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.ctl.checker.txn.Transactions;
+import io.mq.ctl.support.Excerpt;
 import io.mq.shared.check.CheckSettings;
-import io.mq.shared.check.Conditions;
 import io.mq.shared.check.Findings;
 import io.mq.shared.check.Shrinker;
 import io.mq.shared.check.Violation;
@@ -31,6 +31,7 @@ final class Witnesses {
   private static final long MAX_DISTANCE = 2_000;
 
   private static final int MAX_WITNESSES = 12;
+  private static final int MAX_NAMED = 3;
 
   private final Workload workload;
   private final History history;
@@ -59,7 +60,7 @@ final class Witnesses {
   /** The one wrong read may be a witness of a cycle, and not on it, so the sentence names them. */
   private static Violation with(Violation violation, List<Operation> witnesses) {
     boolean isCycle = !violation.cycle().isEmpty();
-    String names = Conditions.names(witnesses.stream().map(Transactions::name).toList());
+    String names = Excerpt.some(witnesses.stream().map(Transactions::name).toList(), MAX_NAMED);
     return new Violation(
         violation.kind(),
         violation.topic(),

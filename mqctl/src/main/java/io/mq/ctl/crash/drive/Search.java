@@ -409,16 +409,18 @@ final class Search {
   }
 
   /**
- * Takes the events whose rejected states are all accepted, and whether the recording may lack
- * states of any event.
- */
-synchronized Coverage coverage(Predicate<Event> isExcused, boolean mayLackStates) {
+   * Takes the events whose rejected states are all accepted, and whether the recording may lack
+   * states of any event.
+   */
+  synchronized Coverage coverage(Predicate<Event> isExcused, boolean mayLackStates) {
     boolean hasDoubts = !doubts.isEmpty() || answers.rule().doubt().isPresent();
     Map<Event, Tally> events = new EnumMap<>(Event.class);
     for (Event event : Event.values()) {
       Backlog<?> work = backlog(event);
       if (work != null) {
-        boolean isInDoubt = mayLackStates || (failing.contains(event) && !isExcused.test(event))
+        boolean isInDoubt =
+            mayLackStates
+                || (failing.contains(event) && !isExcused.test(event))
                 || unexplained.contains(event)
                 || (event.failsCalls() && hasDoubts);
         events.put(event, new Tally(work.shapes(), work.items(), work.earlier(), isInDoubt));

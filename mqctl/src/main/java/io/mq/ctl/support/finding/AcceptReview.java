@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,7 +70,7 @@ public record AcceptReview(
   }
 
   /** Returns a sentence for each entry that is refused or stale, or for the first of many. */
-public List<String> notes() {
+  public List<String> notes() {
     List<String> notes = new ArrayList<>(refusals());
     for (AcceptedEntry entry :
         stale.stream()
@@ -123,18 +122,18 @@ public List<String> notes() {
     return Json.object(
         "accepted",
         accepted.stream().map(it -> asMap(it, "reason", source.reason(it).orElseThrow())).toList(),
-"stale_entries",
-stale.stream().map(AcceptReview::asMap).toList(),
-"to_accept",
-open().stream().map(it -> asMap(it, "entry", draft(List.of(it)))).toList());
-}
+        "stale_entries",
+        stale.stream().map(AcceptReview::asMap).toList(),
+        "to_accept",
+        open().stream().map(it -> asMap(it, "entry", draft(List.of(it)))).toList());
+  }
 
-private static Map<String, Object> asMap(FindingKey key, String name, String value) {
-List<String> failures = FindingKey.failures(List.of(key));
-return Json.object("place", key.place(), "finding", failures, name, value);
-}
+  private static Map<String, Object> asMap(FindingKey key, String name, String value) {
+    List<String> failures = FindingKey.failures(List.of(key));
+    return Json.object("place", key.place(), "finding", failures, name, value);
+  }
 
-private static Map<String, Object> asMap(AcceptedEntry it) {
-return Json.object("place", it.place(), "finding", it.failures(), "line", (long) it.line());
-}
+  private static Map<String, Object> asMap(AcceptedEntry it) {
+    return Json.object("place", it.place(), "finding", it.failures(), "line", (long) it.line());
+  }
 }

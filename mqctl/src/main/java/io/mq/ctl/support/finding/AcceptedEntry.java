@@ -64,10 +64,11 @@ public record AcceptedEntry(
     List<String> places = texts(entry, command);
     List<String> failures = texts(entry, FINDING).stream().map(FindingKey::oneLine).toList();
     Optional<ConfigValue> given = entry.field(REASON);
-String reason = given.isPresent() ? FindingKey.oneLine(scalar(given.get(), REASON)) : "";
-if (reason.isEmpty()) {
-throw mistake(entry, "the field reason is missing or empty; say why the finding is acceptable");
-}
+    String reason = given.isPresent() ? FindingKey.oneLine(scalar(given.get(), REASON)) : "";
+    if (reason.isEmpty()) {
+      throw mistake(
+          entry, "the field reason is missing or empty; say why the finding is acceptable");
+    }
     return places.stream()
         .map(place -> new AcceptedEntry(entry.line(), command, place.strip(), failures, reason))
         .toList();

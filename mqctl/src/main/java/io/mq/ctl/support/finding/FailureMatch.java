@@ -4,7 +4,6 @@ import io.mq.ctl.support.Boilerplate;
 import io.mq.ctl.support.ErrorCause;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;

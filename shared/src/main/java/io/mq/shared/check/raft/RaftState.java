@@ -35,38 +35,19 @@ public record RaftState(
 
   /** Returns a state of which only the leadership is known. */
   public static RaftState leading(String node, long term, long nanos) {
-    return new RaftState(
-        node,
-        "",
-        nanos,
-        nanos,
-        LEADER,
-        term,
-        UNKNOWN,
-        UNKNOWN,
-        UNKNOWN,
-        UNKNOWN,
-        Optional.empty(),
-        Optional.empty(),
-        false);
+    return announced(node, nanos, LEADER, term, UNKNOWN, Optional.empty());
   }
 
   /** Returns a state of which only the state machine is known. */
   public static RaftState applying(String node, long applied, String hash, long nanos) {
+    return announced(node, nanos, "", UNKNOWN, applied, Optional.of(hash));
+  }
+
+  private static RaftState announced(
+      String node, long nanos, String role, long term, long applied, Optional<String> hash) {
+    Optional<String> vote = Optional.empty();
     return new RaftState(
-        node,
-        "",
-        nanos,
-        nanos,
-        "",
-        UNKNOWN,
-        applied,
-        UNKNOWN,
-        UNKNOWN,
-        UNKNOWN,
-        Optional.empty(),
-        Optional.of(hash),
-        false);
+        node, "", nanos, nanos, role, term, applied, UNKNOWN, UNKNOWN, UNKNOWN, vote, hash, false);
   }
 
   /** Returns the same state at other times. */
