@@ -1,10 +1,7 @@
 package io.mq.ctl.os.disk;
 
-import io.mq.ctl.os.linux.Linux;
-import io.mq.ctl.os.linux.RawPaths;
+import io.mq.ctl.os.linux.Descriptor;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -22,16 +19,13 @@ public final class PinnedFile implements Contents, AutoCloseable {
 
   private static final int OWNER_READS_AND_WRITES = 0x180;
 
-  private final int descriptor;
+  private final Descriptor descriptor;
   private final Path path;
   private FileChannel reader;
 
   public PinnedFile(Path file) throws IOException {
-    try (Arena arena = Arena.ofConfined()) {
-      long name = arena.allocateFrom(ValueLayout.JAVA_BYTE, RawPaths.bytes(file)).address();
-      descriptor = Linux.require("open", name, Linux.O_PATH | Linux.O_CLOEXEC);
-    }
-    path = Path.of("/proc/self/fd/" + descriptor);
+    descriptor = Descriptor.open(file);
+    path = Path.of("/proc/self/fd/" + descriptor.number());
   }
 
   /** Returns a path that leads to the file whatever its name is. */
@@ -113,7 +107,7 @@ public final class PinnedFile implements Contents, AutoCloseable {
 
   @Override
   public void close() {
-    Linux.call("close", descriptor);
+    descriptor.close();
     try {
       if (reader != null) {
         reader.close();

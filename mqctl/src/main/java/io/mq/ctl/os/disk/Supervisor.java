@@ -190,13 +190,6 @@ public final class Supervisor implements AutoCloseable {
     return ofClock.or(Requirements::missing);
   }
 
-  /**
-   * Returns true if a process that a supervisor has started, in any JVM, is stopped by a signal.
-   */
-  public static boolean isPaused(long pid) {
-    return Tracer.isPaused(pid);
-  }
-
   /** Starts the program as {@link ProcessBuilder#start} would, in a session of its own. */
   public Process start(ProcessBuilder builder) throws IOException {
     Tracer launch = new Tracer(builder, architecture, handler, clock);

@@ -1,7 +1,7 @@
 package io.mq.ctl.os.process;
 
-import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.sidecar.Sockets;
+import io.mq.ctl.os.trace.Tracer;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ExternalCommand;
 import io.mq.ctl.support.Threads;
@@ -118,7 +118,7 @@ public record LocalProcess(ProcessIdentity identity) {
   /** Returns true if the process is stopped by SIGSTOP. */
   public boolean isPaused() {
     char state = state();
-    return state == 'T' || (state == 't' && Supervisor.isPaused(pid()));
+    return state == 'T' || (state == 't' && Tracer.isPaused(pid()));
   }
 
   /**

@@ -3,6 +3,6 @@
  * belong to a temporary folder.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.support}, {@code os.sidecar} and {@code
- * os.disk}.
+ * os.trace}.
  */
 package io.mq.ctl.os.process;

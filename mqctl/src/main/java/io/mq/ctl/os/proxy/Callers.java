@@ -157,13 +157,8 @@ final class Callers {
     for (Path process : marks.marked()) {
       List<Sockets.Entry> own =
           Sockets.openFiles(process).stream().filter(byFile::containsKey).map(byFile::get).toList();
-      if (!own.isEmpty()) {
-        marks
-            .owner(process)
-            .flatMap(
-                owner ->
-                    owner instanceof Identity.Node(NodeId id) ? Optional.of(id) : Optional.empty())
-            .ifPresent(node -> own.forEach(socket -> owners.put(socket, node)));
+      if (!own.isEmpty() && marks.owner(process).orElse(null) instanceof Identity.Node(NodeId id)) {
+        own.forEach(socket -> owners.put(socket, id));
       }
     }
     Map<Sockets.Entry, NodeId> ofUdp = new HashMap<>(owners);

@@ -79,22 +79,18 @@ final class Connection {
   }
 
   private synchronized void thread(Task task) {
-    if (ended) {
-      return;
+    if (!ended) {
+      threads.add(Thread.ofVirtual().start(() -> run(task)));
     }
-    Thread thread =
-        Thread.ofVirtual()
-            .unstarted(
-                () -> {
-                  try {
-                    task.run();
-                  } catch (IOException | InterruptedException e) {
-                    // One side is closed or unreachable, so close the other one as well.
-                    end();
-                  }
-                });
-    threads.add(thread);
-    thread.start();
+  }
+
+  private void run(Task task) {
+    try {
+      task.run();
+    } catch (IOException | InterruptedException e) {
+      // One side is closed or unreachable, so close the other one as well.
+      end();
+    }
   }
 
   /** Closes both connections. */
@@ -106,18 +102,13 @@ final class Connection {
       ended = true;
       threads.forEach(Thread::interrupt);
     }
-    close(source);
-    close(target);
-    forward.close();
-    backward.close();
-    onEnd.accept(this);
-  }
-
-  private static void close(Socket socket) {
-    try {
-      socket.close();
+    try (target) {
+      source.close();
     } catch (IOException e) {
       // Nothing else can be done.
     }
+    forward.close();
+    backward.close();
+    onEnd.accept(this);
   }
 }

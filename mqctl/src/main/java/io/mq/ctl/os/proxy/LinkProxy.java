@@ -8,6 +8,7 @@ import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The proxy from one node to another. Listens at the address of the target, and accepts up to
@@ -17,6 +18,7 @@ final class LinkProxy implements AutoCloseable {
 
   private static final int MAX_CONNECTIONS = 256;
   private static final int BACKLOG = 64;
+  private static final long RETRY_NANOS = 10_000_000;
 
   private final SidecarConfig.Link link;
   private final LinkFaults faults;
@@ -53,7 +55,7 @@ final class LinkProxy implements AutoCloseable {
         take(server.accept());
       } catch (IOException e) {
         // Closed, or there are too many open files at the moment.
-        pauseUnlessClosed();
+        LockSupport.parkNanos(RETRY_NANOS);
       }
     }
   }
@@ -73,16 +75,6 @@ final class LinkProxy implements AutoCloseable {
     Connection connection = new Connection(source, caller, target, connections::remove);
     connections.add(connection);
     connection.start();
-  }
-
-  private void pauseUnlessClosed() {
-    if (!server.isClosed()) {
-      try {
-        Thread.sleep(10);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
-    }
   }
 
   @Override

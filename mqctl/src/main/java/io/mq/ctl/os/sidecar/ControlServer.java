@@ -28,6 +28,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -64,7 +65,7 @@ final class ControlServer implements AutoCloseable {
   ControlServer(SidecarConfig config, Sidecar sidecar) throws IOException {
     token = "Bearer " + config.token();
     this.sidecar = sidecar;
-    points = new PointRequests(sidecar.points());
+    points = new PointRequests(sidecar.faults.points());
     InetAddress address = InetAddress.getLoopbackAddress();
     server = HttpServer.create(new InetSocketAddress(address, config.controlPort()), 0);
     server.setExecutor(threads);
@@ -103,9 +104,10 @@ final class ControlServer implements AutoCloseable {
   private void route(HttpExchange exchange, WatchedNode watched, String action)
       throws IOException, InterruptedException, Refusal {
     NodeId node = watched.id();
+    FaultTable faults = sidecar.faults.of(node);
     switch (action) {
       case "GET events" -> events(exchange, watched);
-      case "GET faults" -> answer(exchange, sidecar.faults(node).list());
+      case "GET faults" -> answer(exchange, faults.list());
       case "PUT faults" ->
           answer(exchange, sidecar.addFaults(node, FaultJson.readRequest(body(exchange))));
       case "POST faults" -> {
@@ -113,13 +115,13 @@ final class ControlServer implements AutoCloseable {
         UnaryOperator<List<FaultView>> checked = sidecar.checked(node, 0);
         answer(
             exchange,
-            checked.apply(sidecar.faults(node).renew(renewal.ids(), renewal.leaseMillis())));
+            checked.apply(faults.renew(renewal.ids(), renewal.leaseMillis())));
       }
       case "DELETE faults" -> {
         UnaryOperator<List<FaultView>> checked = sidecar.checked(node, CHECK_MILLIS);
         answer(
             exchange,
-            checked.apply(clearFaults(sidecar.faults(node), exchange.getRequestURI().getQuery())));
+            checked.apply(clearFaults(faults, exchange.getRequestURI().getQuery())));
       }
       default -> respond(exchange, 200, act(exchange, node, action));
     }
@@ -132,7 +134,7 @@ final class ControlServer implements AutoCloseable {
     NodeId tester = action.contains(" client-") ? NodeId.CLIENT : node;
     return switch (action) {
       case "GET state" -> Json.fields(sidecar.status(node));
-      case "POST start" -> Map.of("pid", sidecar.disks().start(node));
+      case "POST start" -> Map.of("pid", sidecar.disks.start(node));
       case "GET peers" -> Map.of("carried", network.carriesPeers());
       case "GET conversations" ->
           Map.of("conversations", network.conversations().stream().map(Json::fields).toList());
@@ -158,34 +160,29 @@ final class ControlServer implements AutoCloseable {
         log.requests.repeat(
             target,
             (int) order.number("request"),
-            (node, port) -> sidecar.hosts().route(node, "", port)));
+            (node, port) -> sidecar.hosts.route(node, "", port)));
   }
 
   /** Serves the requests about a node's cable, address, disk and clock, and returns the answer. */
   private Map<String, Object> actOnMachine(HttpExchange exchange, NodeId node, String action)
       throws IOException, InterruptedException, Refusal {
-    SupervisedDisks disks = sidecar.disks();
+    SupervisedDisks disks = sidecar.disks;
     return switch (action) {
       case "POST stand-in" -> {
         JsonObject request = Json.parse(body(exchange));
         Optional<ProcessHandle> owner = ProcessHandle.of(request.number("owner"));
-        yield Json.fields(
-            sidecar
-                .hosts()
-                .standIn(
-                    node,
-                    (int) request.number("status"),
-                    () -> owner.filter(ProcessHandle::isAlive).isPresent()));
+        BooleanSupplier isWanted = () -> owner.filter(ProcessHandle::isAlive).isPresent();
+        yield Json.fields(sidecar.hosts.standIn(node, (int) request.number("status"), isWanted));
       }
       case "POST unplug", "POST deafen" -> {
         unplug(exchange, node, action.equals("POST deafen"));
         yield Map.of();
       }
       case "POST move" -> {
-        sidecar.hosts().move(node);
+        sidecar.hosts.move(node);
         yield Map.of();
       }
-      case "POST reset-dead" -> Map.of("connections", sidecar.hosts().resetDeadConnections(node));
+      case "POST reset-dead" -> Map.of("connections", sidecar.hosts.resetDeadConnections(node));
       case "POST power-loss" -> {
         Supervisor disk = disks.of(node, Job.DISK);
         OptionalLong seed = number(exchange, "seed");
@@ -212,7 +209,7 @@ final class ControlServer implements AutoCloseable {
     if (request.has("told")) {
       Set<NodeId> told = new HashSet<>();
       request.texts("told").forEach(host -> told.add(NodeId.parse(host).orElse(NodeId.CLIENT)));
-      sidecar.hosts().unplug(node, told, closes);
+      sidecar.hosts.unplug(node, told, closes);
     }
   }
 

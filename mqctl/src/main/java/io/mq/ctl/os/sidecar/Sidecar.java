@@ -2,10 +2,8 @@ package io.mq.ctl.os.sidecar;
 
 import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.disk.Supervisor.Job;
-import io.mq.ctl.os.point.Points;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultSpec;
-import io.mq.shared.fault.FaultTable;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -23,11 +21,11 @@ import java.util.function.UnaryOperator;
  */
 public final class Sidecar implements AutoCloseable {
 
+  final FaultTables faults;
+  final SupervisedDisks disks;
+  final Hosts hosts;
   private final Consumer<String> log;
   private final Map<NodeId, WatchedNode> nodes = new ConcurrentHashMap<>();
-  private final FaultTables faults;
-  private final SupervisedDisks disks;
-  private final Hosts hosts;
   private final RaftAnswers raftAnswers;
   private final Pace pace = new Pace();
   private Network network;
@@ -112,10 +110,6 @@ public final class Sidecar implements AutoCloseable {
     return feed.port();
   }
 
-  FaultTable faults(NodeId node) {
-    return faults.of(node);
-  }
-
   /** Injects faults, all or none, if the node's supervisor or the network can apply them. */
   List<FaultView> addFaults(NodeId node, List<FaultSpec> specs) throws Refusal {
     List<Job> jobs =
@@ -155,18 +149,6 @@ public final class Sidecar implements AutoCloseable {
 
   Network network() {
     return network;
-  }
-
-  Hosts hosts() {
-    return hosts;
-  }
-
-  Points points() {
-    return faults.points();
-  }
-
-  SupervisedDisks disks() {
-    return disks;
   }
 
   private void logFault(NodeId node, String text) {

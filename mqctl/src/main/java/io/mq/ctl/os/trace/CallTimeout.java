@@ -22,7 +22,6 @@ import java.util.function.IntToLongFunction;
  */
 record CallTimeout(long nanos, long result) {
 
-  private static final int EAGAIN = 11;
   private static final int EINPROGRESS = 115;
   private static final int SOL_SOCKET = 1;
   private static final int SO_RCVTIMEO = 20;
@@ -39,15 +38,15 @@ record CallTimeout(long nanos, long result) {
         case 441 -> Optional.of(at(caller, argument.applyAsLong(3), 0));
         case 208 -> Optional.of(at(caller, argument.applyAsLong(4), 0));
         // rt_sigtimedwait, semtimedop and semop
-        case 128 -> Optional.of(at(caller, argument.applyAsLong(2), -EAGAIN));
-        case 220 -> Optional.of(at(caller, argument.applyAsLong(3), -EAGAIN));
+        case 128 -> Optional.of(at(caller, argument.applyAsLong(2), -Linux.EAGAIN));
+        case 220 -> Optional.of(at(caller, argument.applyAsLong(3), -Linux.EAGAIN));
         case 65 -> Optional.of(new CallTimeout(Long.MAX_VALUE, 0));
         // read, readv, accept, recvfrom, recvmsg, accept4 and recvmmsg
         case 0, 19, 43, 45, 47, 288, 299 ->
-            ofSocket(caller, argument.applyAsLong(0), SO_RCVTIMEO, -EAGAIN);
+            ofSocket(caller, argument.applyAsLong(0), SO_RCVTIMEO, -Linux.EAGAIN);
         // write, writev, sendfile, sendto, sendmsg and sendmmsg
         case 1, 20, 40, 44, 46, 307 ->
-            ofSocket(caller, argument.applyAsLong(0), SO_SNDTIMEO, -EAGAIN);
+            ofSocket(caller, argument.applyAsLong(0), SO_SNDTIMEO, -Linux.EAGAIN);
         // connect
         case 42 -> ofSocket(caller, argument.applyAsLong(0), SO_SNDTIMEO, -EINPROGRESS);
         default -> Optional.empty();

@@ -9,6 +9,7 @@ import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.os.disk.Supervisor.Job;
 import io.mq.ctl.os.linux.Linux;
+import io.mq.ctl.os.trace.Tracer;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.ClockDrift;
@@ -142,7 +143,7 @@ final class SupervisedClockIT {
     inject(new ClockJump(-MINUTE));
     program.run("time.sleep(1.2)", "expect_none_early()");
     Linux.call("kill", program.process.pid(), SIGSTOP);
-    waitFor("the pause").until(() -> Supervisor.isPaused(program.process.pid()));
+    waitFor("the pause").until(() -> Tracer.isPaused(program.process.pid()));
     program.faults.clearAll();
     Linux.call("kill", program.process.pid(), Linux.SIGCONT);
     program.run("expect_all_ended()", "begin_waits(59)");

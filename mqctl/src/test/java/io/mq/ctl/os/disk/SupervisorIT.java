@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.os.trace.Caller;
+import io.mq.ctl.os.trace.Tracer;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.FailForce;
@@ -353,15 +354,15 @@ final class SupervisorIT {
   void a_program_can_be_paused_and_resumed() throws Exception {
     start("pass");
     int pid = (int) program.process.pid();
-    assertFalse(Supervisor.isPaused(pid));
+    assertFalse(Tracer.isPaused(pid));
 
     program.send("kill(getpid(), signal.SIGSTOP); put('a', 'later')");
-    waitFor("the pause").until(() -> Supervisor.isPaused(pid));
+    waitFor("the pause").until(() -> Tracer.isPaused(pid));
     assertEquals("", files());
     Linux.call("kill", pid, Linux.SIGCONT);
 
     assertEquals("ok", program.answer());
-    assertFalse(Supervisor.isPaused(pid));
+    assertFalse(Tracer.isPaused(pid));
   }
 
   @Test

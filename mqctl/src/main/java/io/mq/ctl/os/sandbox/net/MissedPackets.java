@@ -1,6 +1,7 @@
 package io.mq.ctl.os.sandbox.net;
 
 import io.mq.ctl.os.sidecar.FaultTables;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.ActiveFault;
 import io.mq.shared.fault.Effect.NetworkEffect;
 import io.mq.shared.fault.FaultEvidence;
@@ -8,7 +9,6 @@ import io.mq.shared.id.NodeId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -18,12 +18,12 @@ import java.util.function.Supplier;
  */
 final class MissedPackets implements AutoCloseable {
 
-  private static final long POLL_SECONDS = 1;
+  private static final long POLL_MILLIS = 1_000;
 
   private final FaultTables tables;
   private final Supplier<Map<NodeId, Long>> totals;
   private final Map<NodeId, Long> reported = new HashMap<>();
-  private final Thread thread = Thread.ofPlatform().daemon().name("missed").unstarted(this::run);
+  private final Thread thread;
 
   /** For each active fault, how many packets had been missed when it began. */
   private Map<ActiveFault, Long> before = Map.of();
@@ -33,18 +33,8 @@ final class MissedPackets implements AutoCloseable {
     this.tables = tables;
     this.totals = totals;
     tables.onChange(this::account);
-    thread.start();
-  }
-
-  private void run() {
-    try {
-      while (true) {
-        TimeUnit.SECONDS.sleep(POLL_SECONDS);
-        account();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Runnable poll = () -> Threads.repeat(POLL_MILLIS, this::account);
+    thread = Thread.ofPlatform().daemon().name("missed").start(poll);
   }
 
   private synchronized void account() {

@@ -55,15 +55,15 @@ final class Layers {
     this.mode = mode;
     this.folder = Files.createDirectory(folder);
     this.served = served;
-    for (Map.Entry<Path, Kind> entry : plan.entries().entrySet()) {
+    for (Map.Entry<Path, Kind> entry : plan.entries.entrySet()) {
       add(entry.getKey(), entry.getValue(), kept);
     }
-    for (Path way : plan.ways()) {
-      if (!plan.entries().containsKey(way) && kindAbove(way) == Kind.OVERLAY) {
+    for (Path way : plan.ways) {
+      if (!plan.entries.containsKey(way) && kindAbove(way) == Kind.OVERLAY) {
         createWay(way);
       }
     }
-    for (Map.Entry<Path, Path> alias : plan.spec().aliases().entrySet()) {
+    for (Map.Entry<Path, Path> alias : plan.spec.aliases().entrySet()) {
       Files.createDirectories(stored(alias.getValue()));
       steps.add(new MountStep(Action.ALIAS, alias.getValue(), alias.getKey(), 0));
     }
@@ -78,7 +78,7 @@ final class Layers {
 
   /** Starts to look out for changes. */
   Changes changes() throws IOException {
-    return new Changes(uppers, plan.spec().own(), mode);
+    return new Changes(uppers, plan.spec.own(), mode);
   }
 
   boolean holdsMount(Path path) {
@@ -86,12 +86,12 @@ final class Layers {
   }
 
   private Kind kindAbove(Path path) {
-    return plan.holder(path).map(plan.entries()::get).orElse(null);
+    return plan.holder(path).map(plan.entries::get).orElse(null);
   }
 
   private void add(Path path, Kind kind, Map<Path, Path> kept) throws IOException {
     Kind above = kindAbove(path);
-    boolean isPoint = plan.mounts().isPoint(path);
+    boolean isPoint = plan.mounts.isPoint(path);
     boolean canBeStored = above == Kind.OVERLAY || above == Kind.OPENED;
     switch (kind) {
       case OPENED -> {
@@ -157,13 +157,13 @@ final class Layers {
 
   private void addOverlay(Path path) throws IOException {
     String name = Integer.toString(uppers.size());
-    List<String> options = plan.mounts().holding(path).options();
+    List<String> options = plan.mounts.holding(path).options();
     long flags =
         (options.contains("nosuid") ? MountCalls.MS_NOSUID : 0)
             | (options.contains("nodev") ? MountCalls.MS_NODEV : 0)
             | (options.contains("noexec") ? MountCalls.MS_NOEXEC : 0);
     boolean holdsOwn =
-        plan.spec().own().stream().anyMatch(own -> plan.holder(own).equals(Optional.of(path)));
+        plan.spec.own().stream().anyMatch(own -> plan.holder(own).equals(Optional.of(path)));
     addStep(
         holdsOwn ? Action.OVERLAY : Action.OVERLAY_OR_READ_ONLY, served.resolve(name), path, flags);
     Path layer = Files.createDirectory(folder.resolve(name));

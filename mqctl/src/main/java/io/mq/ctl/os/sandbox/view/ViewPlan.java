@@ -59,11 +59,14 @@ final class ViewPlan {
   private static final Set<String> LOCAL =
       Set.of("ext2", "ext3", "ext4", "xfs", "btrfs", "f2fs", "zfs", "bcachefs", "tmpfs");
 
-  private final ViewSpec spec;
-  private final MountTable mounts;
+  final ViewSpec spec;
+  final MountTable mounts;
+  final Set<Path> ways = new HashSet<>();
+
+  /** Each folder comes before its contents. */
+  final SortedMap<Path, Kind> entries = new TreeMap<>();
+
   private final boolean isPrivileged;
-  private final Set<Path> ways = new HashSet<>();
-  private final SortedMap<Path, Kind> entries = new TreeMap<>();
 
   ViewPlan(ViewSpec spec, MountTable mounts, boolean isPrivileged) throws IOException {
     this.spec = spec;
@@ -84,23 +87,6 @@ final class ViewPlan {
     spec.writable().forEach(path -> replace(path, Kind.WRITABLE));
     spec.own().forEach(path -> replace(path, Kind.OWN));
     spec.aliases().keySet().forEach(path -> replace(path, Kind.ALIAS));
-  }
-
-  ViewSpec spec() {
-    return spec;
-  }
-
-  MountTable mounts() {
-    return mounts;
-  }
-
-  Set<Path> ways() {
-    return ways;
-  }
-
-  /** Returns the entries, each folder before its contents. */
-  SortedMap<Path, Kind> entries() {
-    return entries;
   }
 
   /** Returns the nearest folder above a path that has an entry. */
