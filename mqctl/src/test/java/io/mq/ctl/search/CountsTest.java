@@ -199,4 +199,26 @@ class CountsTest {
     assertTrue(lines.get(1).matches("Running db:long-cut \\(6\\d s\\).*"), lines.get(1));
     assertEquals("Verdict: OK", search.result().lines(false).getLast());
   }
+
+  @Test
+  void a_wrong_result_is_confirmed_at_once_so_only_its_repeats_are_left() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(inTurn(it -> failing(it, Symptom.Kind.WRONG_RESULT, "TWO LEADERS")))
+            .callUntilViolation(HOURS);
+
+    String screen = screen(search);
+    assertTrue(screen.contains("Left: repeating db:kill."), screen);
+    assertTrue(screen.endsWith("(1 confirmed, unfinished)"), screen);
+  }
+
+  @Test
+  void a_failure_that_may_be_chance_is_left_to_confirm() {
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "").distorting(Stories.failingOnce(Symptom.Kind.EXIT));
+
+    search.narrating(_ -> lines.add(screen(search))).call(HOURS);
+
+    assertTrue(lines.toString().contains("Left: confirming db:kill."), lines.toString());
+  }
 }

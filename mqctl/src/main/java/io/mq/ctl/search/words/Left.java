@@ -1,5 +1,6 @@
 package io.mq.ctl.search.words;
 
+import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import java.util.ArrayList;
@@ -28,7 +29,10 @@ record Left(long atPoints, List<String> list) {
     } else {
       progress.cells().forEach(it -> list.add(it.name()));
     }
-    progress.unsettled().forEach(it -> list.add("confirming " + it.subject().place()));
+    for (Suspicion finding : progress.unsettled()) {
+      // Further runs of a violation only shorten it, and count how often it shows.
+      list.add((finding.isProven() ? "repeating " : "confirming ") + finding.subject().place());
+    }
     if (progress.seeksPoints() && !hasPlan) {
       list.add("all points");
     }

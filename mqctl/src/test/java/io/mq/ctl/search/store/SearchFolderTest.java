@@ -290,9 +290,9 @@ class SearchFolderTest {
         search.verdictAndTries().matches("VIOLATION After n1 was killed, .* 2 of 2 tries."),
         search.verdict());
     assertEquals(
-        List.of("n1:pause", "n1:slow", "confirming n1:kill"), search.result().asMap().get("left"));
+        List.of("n1:pause", "n1:slow", "repeating n1:kill"), search.result().asMap().get("left"));
     String screen = String.join("\n", search.result().lines(true));
-    assertTrue(screen.contains("confirming n1:kill"), screen);
+    assertTrue(screen.contains("repeating n1:kill"), screen);
     assertEquals(
         List.of("n1", "UNAVAILABLE", "BACK", "BACK"), Stories.column(search.call(HOURS), 0));
   }
