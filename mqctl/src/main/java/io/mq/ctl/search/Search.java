@@ -85,7 +85,6 @@ public final class Search implements AutoCloseable {
   private final Set<Integer> up = new HashSet<>();
 
   private int running;
-  private boolean areStopped;
 
   private Search(Loop loop, Trials trials, int lanes, SearchFolder folder, SearchLog log) {
     this.loop = loop;
@@ -140,11 +139,12 @@ public final class Search implements AutoCloseable {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
       loop.accept(acceptance::accepts);
       Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log.details());
+      Search search = new Search(loop, trials, capacity.most(), folder, log);
       Stop stop;
-      try (Search search = new Search(loop, trials, capacity.most(), folder, log)) {
+      try (search) {
         stop = search.work(endNanos, settings.failsFast());
-        search.takeStopped();
       }
+      search.takeStopped();
       SearchResult result =
           new SearchResult(
               folder.path(),
@@ -252,9 +252,8 @@ public final class Search implements AutoCloseable {
     return true;
   }
 
-  /** Stops the jobs that still run, and keeps what they have seen. */
+  /** Keeps what the stopped jobs have seen. They have all ended after {@link #close}. */
   private void takeStopped() throws IOException {
-    stopWorkers();
     for (Worker.Report report = reports.poll(); report != null; report = reports.poll()) {
       switch (report.end()) {
         // It has ended by itself just before the stop, so it counts like any other.
@@ -288,14 +287,7 @@ public final class Search implements AutoCloseable {
   @Override
   public void close() {
     machine.close();
-    stopWorkers();
-  }
-
-  private void stopWorkers() {
-    if (!areStopped) {
-      areStopped = true;
-      workers.forEach(Worker::stop);
-      workers.forEach(Worker::close);
-    }
+    workers.forEach(Worker::stop);
+    workers.forEach(Worker::close);
   }
 }

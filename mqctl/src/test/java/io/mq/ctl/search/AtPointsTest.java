@@ -195,17 +195,9 @@ class AtPointsTest {
 
   @Test
   void a_deep_search_also_finds_a_bug_in_the_files_of_a_dependency() {
-    Model model = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.crashesAt("write wal"));
+    Model model = Stories.shopWithBugInDatabase();
     Options usual = SimulatedSearch.options("", "");
-    Options deep =
-        new Options(
-            usual.selection(),
-            0,
-            usual.longMillis(),
-            1,
-            usual.backWithinMillis(),
-            usual.patientMillis(),
-            true);
+    Options deep = Stories.deepOptions("", "", 1);
 
     assertEquals(Status.OK, new SimulatedSearch(model, 1, usual).call(HOURS).status());
     assertEquals(

@@ -1,5 +1,6 @@
 package io.mq.ctl.search;
 
+import static io.mq.ctl.search.Stories.afterFailures;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,11 +10,9 @@ import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
-import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -109,17 +108,9 @@ class NightlySearchTest {
 
   @Test
   void a_finding_in_the_files_of_a_dependency_is_tried_again_without_deep() {
-    Model model = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.crashesAt("write wal"));
+    Model model = Stories.shopWithBugInDatabase();
     Options usual = SimulatedSearch.options("", "");
-    Options deep =
-        new Options(
-            usual.selection(),
-            0,
-            usual.longMillis(),
-            1,
-            usual.backWithinMillis(),
-            usual.patientMillis(),
-            true);
+    Options deep = Stories.deepOptions("", "", 1);
     Saved found = new SimulatedSearch(model, 1, deep).callUntilViolation(HOURS).saved();
 
     assertEquals(Status.VIOLATION, night(model, usual, found, HOURS).status());
@@ -127,24 +118,6 @@ class NightlySearchTest {
     assertEquals(Status.OK, fixed.status(), fixed.verdict());
     String screen = fixed.result().lines(false).toString();
     assertTrue(screen.matches("(?s).*did not show again in [^.]*write wal.*"), screen);
-  }
-
-  /** Returns a search in which only these trials have run before a change, and have failed. */
-  private static Saved afterFailures(String... keys) {
-    Saved start = Saved.START;
-    return new Saved(
-        start.calm(),
-        start.company(),
-        start.catalog(),
-        start.tallies(),
-        start.trust(),
-        start.oddities(),
-        start.findings(),
-        0,
-        start.spentMillis(),
-        Optional.of(Outdated.NONE.plus(List.of(keys), List.of(keys))),
-        start.journal(),
-        start.observations());
   }
 
   @Test

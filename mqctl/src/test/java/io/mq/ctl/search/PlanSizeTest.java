@@ -8,11 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
-import io.mq.ctl.search.model.Options;
-import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.support.finding.Status;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -34,18 +31,7 @@ class PlanSizeTest {
   }
 
   private SimulatedSearch deep(String only) {
-    Options usual = SimulatedSearch.options(only, "points");
-    return new SimulatedSearch(
-        raft,
-        1,
-        new Options(
-            usual.selection(),
-            0,
-            usual.longMillis(),
-            3,
-            usual.backWithinMillis(),
-            usual.patientMillis(),
-            true));
+    return new SimulatedSearch(raft, 1, Stories.deepOptions(only, "points", 3));
   }
 
   @Test
@@ -90,21 +76,7 @@ class PlanSizeTest {
   void after_a_change_a_trial_that_had_failed_runs_again_although_only_a_deep_search_plans_it() {
     String routine = ":write snap.tmp after create|long|disk-full|STAYS_FULL";
     List<String> failed = List.of("leader:long-stop", routine, routine + Attempt.SECOND);
-    Saved start = Saved.START;
-    Saved changed =
-        new Saved(
-            start.calm(),
-            start.company(),
-            start.catalog(),
-            start.tallies(),
-            start.trust(),
-            start.oddities(),
-            start.findings(),
-            0,
-            start.spentMillis(),
-            Optional.of(Outdated.NONE.plus(failed, failed)),
-            start.journal(),
-            start.observations());
+    Saved changed = Stories.afterFailures(failed.toArray(String[]::new));
 
     SimulatedSearch search = search(raft, "kill,long-stop,disk-full", "").from(changed).call(HOURS);
 

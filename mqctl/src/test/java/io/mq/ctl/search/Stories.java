@@ -6,8 +6,11 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
+import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Observed;
+import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Result;
 import java.util.EnumSet;
 import java.util.List;
@@ -35,9 +38,45 @@ public final class Stories {
     return Models.named("gives up after 10 s").fixed();
   }
 
+  /** A shop whose bug shows only after a fault at a file of its database. */
+  static Model shopWithBugInDatabase() {
+    return shop(Effect.EXITS, (hit, _, _) -> hit.crashesAt("write wal"));
+  }
+
+  /** Returns the default options with {@code --deep}, apart from those given. */
+  static Options deepOptions(String only, String skip, int confirmations) {
+    Options usual = options(only, skip);
+    return new Options(
+        usual.selection(),
+        0,
+        usual.longMillis(),
+        confirmations,
+        usual.backWithinMillis(),
+        usual.patientMillis(),
+        true);
+  }
+
+  /** Returns a search in which only these trials have run before a change, and have failed. */
+  static Saved afterFailures(String... keys) {
+    Saved start = Saved.START;
+    return new Saved(
+        start.calm(),
+        start.company(),
+        start.catalog(),
+        start.tallies(),
+        start.trust(),
+        start.oddities(),
+        start.findings(),
+        0,
+        start.spentMillis(),
+        Optional.of(Outdated.NONE.plus(List.of(keys), List.of(keys))),
+        start.journal(),
+        start.observations());
+  }
+
   /** Returns the name of a service, and its cells. */
   public static List<String> column(SimulatedSearch search, int service) {
-    return search.parts().table().rows().stream().map(row -> row.get(service + 1).text()).toList();
+    return search.parts().column(service);
   }
 
   /** Lets each run with a fault have one failure. */

@@ -113,15 +113,11 @@ final class ControlServer implements AutoCloseable {
       case "POST faults" -> {
         Renewal renewal = FaultJson.readRenewal(body(exchange));
         UnaryOperator<List<FaultView>> checked = sidecar.checked(node, 0);
-        answer(
-            exchange,
-            checked.apply(faults.renew(renewal.ids(), renewal.leaseMillis())));
+        answer(exchange, checked.apply(faults.renew(renewal.ids(), renewal.leaseMillis())));
       }
       case "DELETE faults" -> {
         UnaryOperator<List<FaultView>> checked = sidecar.checked(node, CHECK_MILLIS);
-        answer(
-            exchange,
-            checked.apply(clearFaults(faults, exchange.getRequestURI().getQuery())));
+        answer(exchange, checked.apply(clearFaults(faults, exchange.getRequestURI().getQuery())));
       }
       default -> respond(exchange, 200, act(exchange, node, action));
     }

@@ -46,7 +46,7 @@ public final class Oddities {
    */
   public record Seen(SeenFailure failure, Standing standing, String place, List<Doubt> doubts) {
 
-    private Seen plus(Seen other) {
+    public Seen plus(Seen other) {
       Map<Optional<Site>, Outcome> all = new LinkedHashMap<>();
       Stream.concat(doubts.stream(), other.doubts.stream())
           .forEach(
@@ -74,9 +74,6 @@ public final class Oddities {
   /** The saved form. */
   public record Saved(List<Seen> seen, Course.Asked asked) {}
 
-  /** A failure, and the first trial that showed it. */
-  public record Shown(SeenFailure failure, String place, boolean isQuestion) {}
-
   private final Map<String, List<Seen>> byShape = new LinkedHashMap<>();
 
   private Course.Asked asked;
@@ -94,7 +91,8 @@ public final class Oddities {
     return asked;
   }
 
-  private Stream<Seen> seen() {
+  /** Returns all failures, in the order in which their messages first came. */
+  public Stream<Seen> seen() {
     return byShape.values().stream().flatMap(List::stream);
   }
 
@@ -152,7 +150,7 @@ public final class Oddities {
   }
 
   /** A message that came with several different numbers without faults stands for all numbers. */
-  private boolean isQuestion(Seen seen) {
+  public boolean isQuestion(Seen seen) {
     if (seen.standing() != Standing.UNEXPLAINED) {
       return false;
     }
@@ -174,11 +172,6 @@ public final class Oddities {
         .map(Seen::failure)
         .filter(it -> failure.absence() != Absence.NONE || it.absence() == Absence.NONE)
         .anyMatch(it -> it.sign().isExcuse() && it.numbers().equals(failure.numbers()));
-  }
-
-  /** Returns all failures, in the order in which their messages first came. */
-  public List<Shown> shown() {
-    return seen().map(it -> new Shown(it.failure(), it.place(), isQuestion(it))).toList();
   }
 
   /** Returns the questions, once for each place. */

@@ -2,7 +2,8 @@ package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.os.point.StableText;
-import io.mq.ctl.search.judge.Oddities.Shown;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.Oddities.Seen;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.support.Excerpt;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Lists every way in which the user's tests have failed in a search, whatever its verdict. */
-record FailureList(Progress progress) {
+record FailureList(Progress progress, Oddities oddities) {
 
   private static final int MAX_LINES = 12;
 
@@ -21,12 +22,13 @@ record FailureList(Progress progress) {
    * Returns those that are neither a question nor part of a finding. The least like an outage come
    * first, and then the rarest.
    */
-  private List<Shown> notJudged() {
-    Map<List<Object>, Shown> alike = new LinkedHashMap<>();
-    progress.known().oddities.shown().stream()
-        .filter(it -> !it.isQuestion() && !isInFinding(it))
+  private List<Seen> notJudged() {
+    Map<List<Object>, Seen> alike = new LinkedHashMap<>();
+    oddities
+        .seen()
+        .filter(it -> !oddities.isQuestion(it) && !isInFinding(it))
         .sorted(
-            Comparator.comparing((Shown it) -> it.failure().sign())
+            Comparator.comparing((Seen it) -> it.failure().sign())
                 .reversed()
                 .thenComparing(
                     it ->
@@ -35,15 +37,12 @@ record FailureList(Progress progress) {
                 .thenComparingInt(it -> it.failure().count()))
         .forEach(
             it ->
-                alike.merge(
-                    List.of(it.failure().shape(), it.failure().numbers()),
-                    it,
-                    (a, b) -> new Shown(a.failure().plus(b.failure()), a.place(), false)));
+                alike.merge(List.of(it.failure().shape(), it.failure().numbers()), it, Seen::plus));
     return List.copyOf(alike.values());
   }
 
-  private boolean isInFinding(Shown shown) {
-    String end = ": " + StableText.ofFailure(shown.failure().key());
+  private boolean isInFinding(Seen seen) {
+    String end = ": " + StableText.ofFailure(seen.failure().key());
     return progress.allFindings().stream()
         .flatMap(it -> it.outcome().signature().stream())
         .anyMatch(line -> line.endsWith(end));
@@ -51,10 +50,10 @@ record FailureList(Progress progress) {
 
   /** Returns a heading, and a line for each of the first few. */
   List<String> lines(boolean isVerbose) {
-    List<Shown> all = notJudged();
+    List<Seen> all = notJudged();
     int most = isVerbose ? MAX_LINES : MAX_LINES / 2;
     List<String> lines = new ArrayList<>();
-    for (Shown it : all.subList(0, Math.min(most, all.size()))) {
+    for (Seen it : all.subList(0, Math.min(most, all.size()))) {
       String place = it.place().isEmpty() ? "without a fault" : "first in " + it.place();
       lines.add(
           "  "
@@ -69,7 +68,7 @@ record FailureList(Progress progress) {
     return lines;
   }
 
-  private static String heading(List<Shown> notJudged) {
+  private static String heading(List<Seen> notJudged) {
     return "Not judged: " + Words.count(notJudged.size(), "kind") + " of test failure";
   }
 
@@ -80,10 +79,9 @@ record FailureList(Progress progress) {
     whyNot.put(
         "wrong answers",
         progress.places().stream().anyMatch(Progress.Place::wasTried)
-            ? progress.known().oddities.asked().whyNotWrongAnswers().map(FailureList::because)
+            ? oddities.asked().whyNotWrongAnswers().map(FailureList::because)
             : Optional.of("no fault was tried at a single request"));
-    whyNot.put(
-        "lost work", progress.known().oddities.asked().whyNotLostWork().map(FailureList::because));
+    whyNot.put("lost work", oddities.asked().whyNotLostWork().map(FailureList::because));
     StringBuilder text =
         new StringBuilder(
             "Checked: "
@@ -94,7 +92,7 @@ record FailureList(Progress progress) {
         (question, why) ->
             why.ifPresent(
                 it -> text.append(" Not checked: " + question + ", because " + it + ".")));
-    List<Shown> notJudged = notJudged();
+    List<Seen> notJudged = notJudged();
     return text + (notJudged.isEmpty() ? "" : " " + heading(notJudged) + ".");
   }
 
@@ -119,11 +117,11 @@ record FailureList(Progress progress) {
   /** Returns them all for programs. The names are stable. */
   List<Map<String, Object>> asMaps() {
     List<Map<String, Object>> maps = new ArrayList<>();
-    for (Shown it : progress.known().oddities.shown()) {
+    for (Seen it : oddities.seen().toList()) {
       Map<String, Object> map = it.failure().asMap();
       map.put("trial", it.place().isEmpty() ? null : it.place());
       String excuse = isInFinding(it) ? "the result of that run says what it means" : "not judged";
-      map.put("excuse", it.isQuestion() ? null : excuse);
+      map.put("excuse", oddities.isQuestion(it) ? null : excuse);
       maps.add(map);
     }
     return maps;

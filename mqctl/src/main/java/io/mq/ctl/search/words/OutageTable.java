@@ -6,7 +6,7 @@ import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
-import io.mq.ctl.search.model.Remark;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.finding.ResultText;
 import java.util.ArrayList;
@@ -15,23 +15,33 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The table of a search, with a row for each outage and a column for each service. */
-public record OutageTable(List<Cell> cells, Optional<Pace> pace, long longMillis) {
+record OutageTable(List<Cell> cells, Optional<Pace> pace, long longMillis) {
 
-  /**
-   * Returns the table, a wide one in parts. Only a verbose one has rows in which nothing was tried.
-   */
+  List<Service> services() {
+    return cells.stream().map(Cell::service).distinct().toList();
+  }
+
+  /** Returns the rows. Only a verbose table has those in which nothing was tried. */
+  List<Outage> outages(boolean isVerbose) {
+    return cells.stream()
+        .filter(it -> isVerbose || !it.is(Outcome.Kind.UNTRIED) || it.outcome().is(Why.STOPPED))
+        .map(Cell::outage)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** Returns a cell; empty if the outage does not apply to the service. */
+  Optional<Cell> cell(Service service, Outage outage) {
+    return cells.stream()
+        .filter(it -> it.service().equals(service) && it.outage() == outage)
+        .findFirst();
+  }
+
+  /** Returns the table, a wide one in parts. */
   List<String> lines(boolean isVerbose) {
-    List<Outage> outages =
-        cells.stream()
-            .filter(
-                it ->
-                    isVerbose
-                        || !it.is(Outcome.Kind.UNTRIED)
-                        || it.outcome().is(Remark.Why.STOPPED))
-            .map(Cell::outage)
-            .distinct()
-            .toList();
-    List<Service> left = cells.stream().map(Cell::service).distinct().toList();
+    List<Outage> outages = outages(isVerbose);
+    List<Service> left = services();
     List<String> lines = new ArrayList<>();
     while (!left.isEmpty() && !outages.isEmpty()) {
       int count = left.size();
@@ -46,64 +56,26 @@ public record OutageTable(List<Cell> cells, Optional<Pace> pace, long longMillis
   }
 
   private List<String> part(List<Service> services, List<Outage> outages) {
-    return ResultText.table(
-        rows(services, outages).stream()
-            .map(row -> row.stream().map(SearchPage.Cell::text).toList())
-            .toList());
-  }
-
-  /** Returns the headings, and then the rows. */
-  public List<List<SearchPage.Cell>> rows() {
-    return rows(
-        cells.stream().map(Cell::service).distinct().toList(),
-        cells.stream().map(Cell::outage).toList());
-  }
-
-  private List<List<SearchPage.Cell>> rows(List<Service> services, List<Outage> outages) {
-    List<List<SearchPage.Cell>> rows = new ArrayList<>();
-    rows.add(
-        Stream.concat(Stream.of("outage"), services.stream().map(Service::name))
-            .map(SearchPage.Cell::plain)
-            .toList());
-    for (Outage outage : outages.stream().distinct().sorted().toList()) {
-      rows.add(
-          Stream.concat(
-                  Stream.of(SearchPage.Cell.plain(outage.word())),
-                  services.stream().map(service -> shown(service, outage)))
-              .toList());
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(Stream.concat(Stream.of("outage"), services.stream().map(Service::name)).toList());
+    for (Outage outage : outages) {
+      Stream<String> texts = services.stream().map(service -> text(service, outage));
+      rows.add(Stream.concat(Stream.of(outage.word()), texts).toList());
     }
-    return rows;
+    return ResultText.table(rows);
   }
 
-  private SearchPage.Cell shown(Service service, Outage outage) {
-    for (Cell cell : cells) {
-      if (cell.service().equals(service) && cell.outage() == outage) {
-        boolean isDoubt =
-            !cell.isAccepted() && (cell.is(Outcome.Kind.DOUBT) || cell.finding().isPresent());
-        return new SearchPage.Cell(
-            cell.twin().map(twin -> "as " + twin.name()).orElse(text(cell)),
-            cell.outcome().run().folder(),
-            cell.isViolation()
-                ? SearchPage.Look.VIOLATION
-                : isDoubt ? SearchPage.Look.UNDECIDED : look(cell));
-      }
+  String text(Service service, Outage outage) {
+    return cell(service, outage).map(OutageTable::words).orElse("-");
+  }
+
+  private static String words(Cell cell) {
+    if (cell.twin().isPresent()) {
+      return "as " + cell.twin().get().name();
     }
-    return new SearchPage.Cell("-", "", SearchPage.Look.UNTRIED);
-  }
-
-  /** The label alone would suggest that a service is down, although all of them answer. */
-  private static String text(Cell cell) {
-    return OutcomeText.label(cell)
-        + (cell.outcome().shows(Symptom.Kind.KEEPS_FAILING::equals) && !cell.isAccepted()
-            ? " (tests keep failing)"
-            : "");
-  }
-
-  private static SearchPage.Look look(Cell cell) {
-    if (cell.isAccepted()) {
-      return SearchPage.Look.PLAIN;
-    }
-    return cell.is(Outcome.Kind.BACK) ? SearchPage.Look.PASSED : SearchPage.Look.UNTRIED;
+    // The label alone would suggest that a service is down, although all of them answer.
+    boolean isUp = cell.outcome().shows(Symptom.Kind.KEEPS_FAILING::equals) && !cell.isAccepted();
+    return OutcomeText.label(cell) + (isUp ? " (tests keep failing)" : "");
   }
 
   /**

@@ -1,5 +1,9 @@
 package io.mq.ctl.search.words;
 
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.Finding;
@@ -8,43 +12,21 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The report of a search: its verdict with its story, its tables, and its other findings. */
-public record SearchPage(SearchResult summary) {
-  /** The class of a cell in the page's style. */
-  public enum Look {
-    PLAIN,
-    PASSED,
-    /** No fault has acted there, so nothing is known. */
-    UNTRIED,
-    UNDECIDED,
-    VIOLATION
-  }
-
-  /** A cell of the table, with the folder of its trial if it has one. */
-  public record Cell(String text, String folder, Look look) {
-    public static Cell plain(String text) {
-      return new Cell(text, "", Look.PLAIN);
-    }
-  }
+record SearchPage(SearchResult summary) {
 
   /** Writes the page, which works offline. */
   void write(Path file) throws IOException {
-    List<List<Cell>> rows = summary.table.rows();
     StringBuilder html = new StringBuilder(section(summary.verdict()));
-    html.append("<div class=\"sides\"><div><table>\n<tr>");
-    rows.getFirst().forEach(cell -> html.append(element("th", cell.text())));
-    for (List<Cell> row : rows.subList(1, rows.size())) {
-      html.append("</tr>\n<tr>");
-      row.forEach(
-          cell ->
-              html.append(
-                  "<td class=\""
-                      + cell.look()
-                      + "\">"
-                      + link(cell.text(), cell.folder())
-                      + "</td>"));
+    html.append("<div class=\"sides\"><div><table>\n<tr><th>outage</th>");
+    List<Service> services = summary.table.services();
+    services.forEach(service -> html.append(element("th", service.name())));
+    for (Outage outage : summary.table.outages(true)) {
+      html.append("</tr>\n<tr><td class=\"PLAIN\">" + outage.word() + "</td>");
+      services.forEach(service -> html.append(cell(service, outage)));
     }
     html.append("</tr>\n</table>\n");
     Stream.concat(summary.table.legend(true).stream(), summary.scope(true).stream())
@@ -59,6 +41,28 @@ public record SearchPage(SearchResult summary) {
                 "{question}",
                 summary.storms.isEmpty() ? "Does it come back?" : "Do the replicas agree?")
             .replace("<table></table>", html));
+  }
+
+  private String cell(Service service, Outage outage) {
+    Optional<Cell> cell = summary.table.cell(service, outage);
+    String folder = cell.map(it -> it.outcome().run().folder()).orElse("");
+    String look = cell.map(SearchPage::look).orElse("UNTRIED");
+    return "<td class=\""
+        + look
+        + "\">"
+        + link(summary.table.text(service, outage), folder)
+        + "</td>";
+  }
+
+  /** Returns the class of a cell in the page's style. Where no fault has acted, it is UNTRIED. */
+  private static String look(Cell cell) {
+    if (cell.isAccepted()) {
+      return "PLAIN";
+    }
+    if (cell.is(Outcome.Kind.DOUBT) || cell.finding().isPresent()) {
+      return cell.isViolation() ? "VIOLATION" : "UNDECIDED";
+    }
+    return cell.is(Outcome.Kind.BACK) ? "PASSED" : "UNTRIED";
   }
 
   private String section(Finding finding) {

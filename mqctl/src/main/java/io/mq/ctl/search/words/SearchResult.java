@@ -132,7 +132,7 @@ public final class SearchResult {
             pace,
             progress.known().options.longMillis());
     untried = Untried.of(progress, coverage, stopped);
-    failures = new FailureList(progress);
+    failures = new FailureList(progress, progress.known().oddities);
     otherFindings =
         progress.allFindings().stream()
             .filter(
