@@ -5,22 +5,22 @@ import io.mq.node.queue.QueueState;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
-import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
 import io.mq.node.replica.identity.AdmissionRules;
 import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.replica.identity.DataDirectory;
+import io.mq.node.server.auth.Digests;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
 import io.mq.node.storage.Recovered;
 import io.mq.node.storage.SegmentedLog;
-import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.backup.BackupReader;
 import io.mq.shared.backup.BackupSummary;
 import io.mq.shared.config.InitialState;
+import io.mq.shared.config.NodeConfig;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.Term;
 import java.io.IOException;
@@ -29,8 +29,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,38 +42,35 @@ final class InitialData {
 
   private InitialData() {}
 
-  /** Creates the files of a node that is known never to have run. Returns false if it has them. */
-  static boolean create(Disk disk, Identity identity, Configuration members) throws IOException {
-    return DataDirectory.create(disk, setup(identity, members, Bootstrap.NEW), new SecureRandom());
-  }
-
   /** Describes a new directory, with the members in the configuration file. */
-  static DataDirectory.Setup setup(Identity identity, Configuration members, Bootstrap bootstrap) {
+  static DataDirectory.Setup setup(NodeConfig config, boolean joins, Bootstrap bootstrap) {
     return new DataDirectory.Setup(
-        identity, members, bootstrap, LogSettings.DEFAULT, AdmissionRules.SOUND);
+        new Identity(config.clusterId(), config.self()),
+        Node.members(config, joins),
+        bootstrap,
+        LogSettings.DEFAULT,
+        AdmissionRules.SOUND);
   }
 
   /**
    * Writes the log that a file describes, unless the node has data.
    *
-   * @param members the members in the configuration file
    * @return the number of entries, or empty if the node has data
-   * @throws StartFailedException if the file or the directory cannot be used
+   * @throws IOException if the file or the directory cannot be used
    */
-  static Optional<Integer> writeLog(
-      Path directory, Identity identity, Configuration members, Path file)
-      throws StartFailedException {
+  static Optional<Integer> writeLog(Path directory, DataDirectory.Setup setup, Path file)
+      throws IOException {
     InitialState state;
     try {
       state = InitialState.parse(Files.readString(file));
     } catch (IOException e) {
-      throw new StartFailedException("initial state " + file + ": " + e.getMessage(), e);
+      throw new IOException("initial state " + file + ": " + e.getMessage(), e);
     }
     try (FileDisk disk = FileDisk.open(directory)) {
-      if (!create(disk, identity, members)) {
+      if (!DataDirectory.create(disk, setup, new SecureRandom())) {
         return Optional.empty();
       }
-      if (!(SegmentedLog.open(disk, identity, LogSettings.DEFAULT)
+      if (!(SegmentedLog.open(disk, setup.identity(), setup.settings())
           instanceof Recovered.Intact intact)) {
         throw new IOException("cannot read the new log");
       }
@@ -86,7 +81,7 @@ final class InitialData {
       }
       return Optional.of(state.log().size());
     } catch (IOException e) {
-      throw new StartFailedException("data directory " + directory + ": " + e.getMessage(), e);
+      throw new IOException("data directory " + directory + ": " + e.getMessage(), e);
     }
   }
 
@@ -123,19 +118,19 @@ final class InitialData {
    * @param maxQueueBytes memory limit of the queues
    * @param mustBeOpen refuse a backup unless its cluster served anyone, as this node will
    * @return a summary of the backup, or empty if the node has data
-   * @throws StartFailedException if the backup or the directory cannot be used
+   * @throws IOException if the backup or the directory cannot be used
    */
   static Optional<BackupSummary> restore(
       Path directory, DataDirectory.Setup setup, Path file, long maxQueueBytes, boolean mustBeOpen)
-      throws StartFailedException {
+      throws IOException {
     BackupFile backup = new BackupFile(file, maxQueueBytes, mustBeOpen);
     try (FileDisk disk = FileDisk.open(directory)) {
       DataDirectory.restore(disk, setup, backup, new SecureRandom());
       return backup.summary;
     } catch (UnusableException e) {
-      throw new StartFailedException(e.getMessage(), e);
+      throw e;
     } catch (IOException e) {
-      throw new StartFailedException("data directory " + directory + ": " + e.getMessage(), e);
+      throw new IOException("data directory " + directory + ": " + e.getMessage(), e);
     }
   }
 
@@ -161,7 +156,7 @@ final class InitialData {
     @Override
     public long readInto(BackupLoader<IOException> loader) throws UnusableException {
       try (DigestInputStream in =
-          new DigestInputStream(Files.newInputStream(file), MessageDigest.getInstance("SHA-256"))) {
+          new DigestInputStream(Files.newInputStream(file), Digests.of("SHA-256"))) {
         summary = Optional.of(BackupReader.read(in, loader));
         if (mustBeOpen && !summary.get().isOpen()) {
           throw new IOException(
@@ -177,7 +172,7 @@ final class InitialData {
                 + " does not exist; if the node has run before, mount its disk or replace it with"
                 + " mqctl node rejoin, and otherwise copy the backup there",
             e);
-      } catch (IOException | NoSuchAlgorithmException e) {
+      } catch (IOException e) {
         throw new UnusableException("backup " + file + " cannot be used: " + e.getMessage(), e);
       }
     }

@@ -14,18 +14,14 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code mqnode inspect}. */
 @Command(
@@ -48,19 +44,6 @@ final class InspectCommand implements Callable<Integer> {
     JSON
   }
 
-  /** Accepts lower-case names only. */
-  private static final class FormatConverter implements ITypeConverter<Format> {
-    @Override
-    public Format convert(String text) {
-      for (Format format : Format.values()) {
-        if (format.name().toLowerCase(Locale.ROOT).equals(text)) {
-          return format;
-        }
-      }
-      throw new TypeConversionException("expected table or json; got " + text);
-    }
-  }
-
   @Spec private CommandSpec spec;
 
   @Parameters(paramLabel = "DIR", description = "The data directory of a node.")
@@ -69,7 +52,6 @@ final class InspectCommand implements Callable<Integer> {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FORMAT",
-      converter = FormatConverter.class,
       description = "table or json (default: table).")
   private Format format = Format.TABLE;
 
@@ -78,16 +60,6 @@ final class InspectCommand implements Callable<Integer> {
 
   @Option(names = "--tail", description = "Print only the last 100 entries of the log, as JSON.")
   private boolean tail;
-
-  static CommandLine commandLine() {
-    return new CommandLine(new InspectCommand())
-        .setExecutionExceptionHandler(
-            (e, command, parsed) -> {
-              command.getErr().println("mqnode inspect: " + e.getMessage());
-              command.getErr().flush();
-              return ExitCode.SOFTWARE;
-            });
-  }
 
   @Override
   public Integer call() throws IOException {

@@ -1,7 +1,6 @@
 package io.mq.node.main;
 
 import io.mq.node.replica.identity.DataDirectory;
-import io.mq.node.replica.snapshot.DiskRecovery;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogRefusedException;
 import io.mq.node.storage.SegmentedLog;
@@ -28,7 +27,7 @@ record LockedDirectory(FileDisk files, DataDirectory data) implements AutoClosea
    *     not return under its old name (lesson 26)
    * @param wrapper wraps the disk, for example to inject faults
    * @param log receives the findings of the recovery
-   * @throws StartFailedException if the directory does not belong to this node; it is unchanged
+   * @throws IOException if the directory does not belong to this node; it is unchanged
    */
   static LockedDirectory open(
       Path path,
@@ -36,61 +35,42 @@ record LockedDirectory(FileDisk files, DataDirectory data) implements AutoClosea
       boolean mustExist,
       UnaryOperator<Disk> wrapper,
       Consumer<String> log)
-      throws StartFailedException {
+      throws IOException {
     Identity identity = setup.identity();
-    FileDisk directory = null;
+    FileDisk files = null;
     try {
       checkPath(path, identity.nodeId(), mustExist);
-      directory = FileDisk.open(path);
+      files = FileDisk.open(path);
       DataDirectory data =
-          DataDirectory.open(
-              wrapper.apply(directory), path.toString(), setup, new SecureRandom(), log);
-      DiskRecovery.Opened opened = data.opened();
-      opened
+          DataDirectory.open(wrapper.apply(files), path.toString(), setup, new SecureRandom(), log);
+      long messages = data.opened().queues().messageCount();
+      data.opened()
           .snapshots()
           .newest()
-          .ifPresent(
+          .map(
               snapshot ->
-                  log.accept(
-                      "snapshot "
-                          + snapshot.point().describe()
-                          + " with "
-                          + opened.queues().messageCount()
-                          + " messages"));
-      return new LockedDirectory(directory, data);
-    } catch (LogRefusedException e) {
+                  "snapshot " + snapshot.point().describe() + " with " + messages + " messages")
+          .ifPresent(log);
+      return new LockedDirectory(files, data);
+    } catch (IOException e) {
+      Node.closeQuietly(files);
+      if (!(e instanceof LogRefusedException refused)) {
+        throw e;
+      }
       String advice =
-          e.reason() == LogRefusedException.Reason.OTHER_CLUSTER
+          refused.reason() == LogRefusedException.Reason.OTHER_CLUSTER
                   && identity.clusterId().startsWith(NodeConfigReader.DERIVED_ID_PREFIX)
               ? "; if only addresses have changed, set cluster_id in the configuration file to the"
                   + " cluster of the directory"
               : "";
-      throw closing(
-          directory,
-          new StartFailedException("data directory " + path + ": " + e.getMessage() + advice, e));
-    } catch (IOException e) {
-      throw closing(directory, new StartFailedException(e.getMessage(), e));
-    } catch (StartFailedException e) {
-      throw closing(directory, e);
+      throw new IOException("data directory " + path + ": " + e.getMessage() + advice, e);
     }
-  }
-
-  private static StartFailedException closing(FileDisk disk, StartFailedException failure) {
-    if (disk != null) {
-      try {
-        disk.close();
-      } catch (IOException e) {
-        failure.addSuppressed(e);
-      }
-    }
-    return failure;
   }
 
   /** Checks the path before anything is created, in case it was mistyped. */
-  private static void checkPath(Path path, NodeId node, boolean mustExist)
-      throws IOException, StartFailedException {
+  private static void checkPath(Path path, NodeId node, boolean mustExist) throws IOException {
     if (Files.exists(path) && !Files.isDirectory(path)) {
-      throw new StartFailedException("data directory " + path + " is a file");
+      throw new IOException("data directory " + path + " is a file");
     }
     boolean ours = Files.exists(path) && isCreated(path);
     if (mustExist && !ours) {
@@ -99,7 +79,7 @@ record LockedDirectory(FileDisk files, DataDirectory data) implements AutoClosea
     if (!ours && Files.exists(path)) {
       Optional<String> foreign = firstForeignFile(path);
       if (foreign.isPresent()) {
-        throw new StartFailedException(
+        throw new IOException(
             "data directory "
                 + path
                 + " does not belong to a node and is not empty: it contains "
@@ -114,8 +94,8 @@ record LockedDirectory(FileDisk files, DataDirectory data) implements AutoClosea
     }
   }
 
-  private static StartFailedException noData(Path path, NodeId node) {
-    return new StartFailedException(
+  private static IOException noData(Path path, NodeId node) {
+    return new IOException(
         "data directory "
             + path
             + " has no data, and a node that has run before must not start without it; restore"

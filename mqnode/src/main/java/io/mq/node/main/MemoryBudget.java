@@ -43,6 +43,11 @@ record MemoryBudget(
   private static final int REQUEST_PARTS = 12;
   private static final long MAX_REQUEST_BYTES = 64 << 20;
 
+  /** Returns the size of the largest queues that a backup may bring. */
+  long restoredBytes() {
+    return queueBytes + uncommittedBytes;
+  }
+
   /** Divides the heap of this process. */
   static MemoryBudget of(NodeConfig config) {
     return of(Runtime.getRuntime().maxMemory(), config.limits(), config.snapshots());

@@ -5,7 +5,6 @@ import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.peer.ConnectionLog;
 import io.mq.node.server.tls.TlsSettings;
 import io.mq.node.sim.command.SimulateCommand;
-import io.mq.node.storage.Identity;
 import io.mq.node.tools.convert.ConvertCommand;
 import io.mq.node.tools.offline.BackupCommand;
 import io.mq.shared.config.ConfigException;
@@ -31,14 +30,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.IParameterExceptionHandler;
-import picocli.CommandLine.MissingParameterException;
-import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
 /** The command {@code mqnode}. */
@@ -93,7 +87,7 @@ public final class MqNode implements Callable<Integer> {
     int exitCode =
         command == null
             ? commandLine(System::getenv).execute(arguments)
-            : namingWhatIsMissing(command)
+            : command
                 .setExpandAtFiles(false)
                 .execute(Arrays.copyOfRange(arguments, 1, arguments.length));
     NodeProcess.flushLog();
@@ -101,10 +95,10 @@ public final class MqNode implements Callable<Integer> {
   }
 
   /** Returns the command that a first argument names, or null if it is a configuration file. */
-  private static CommandLine subcommand(String name) {
+  static CommandLine subcommand(String name) {
     return switch (name) {
       case "simulate" -> SimulateCommand.commandLine();
-      case "inspect" -> InspectCommand.commandLine();
+      case "inspect" -> tool(new InspectCommand()).setCaseInsensitiveEnumValuesAllowed(true);
       case "backup" -> tool(new BackupCommand());
       case "convert" -> tool(new ConvertCommand());
       case "pod" -> tool(new PodCommand());
@@ -123,26 +117,7 @@ public final class MqNode implements Callable<Integer> {
   /** Returns the command; {@code beforeStop} may delay the stop after a signal. */
   static CommandLine commandLine(
       UnaryOperator<String> environment, NodeParts parts, Consumer<Node> beforeStop) {
-    return namingWhatIsMissing(
-        withShortErrors(new CommandLine(new MqNode(environment, parts, beforeStop).spec)));
-  }
-
-  /** Replaces picocli's words for missing arguments. */
-  private static CommandLine namingWhatIsMissing(CommandLine line) {
-    IParameterExceptionHandler report = line.getParameterExceptionHandler();
-    return line.setParameterExceptionHandler(
-        (e, arguments) -> {
-          if (e instanceof MissingParameterException lack
-              && lack.getMissing().stream().allMatch(ArgSpec::isPositional)) {
-            String labels =
-                line.getCommandSpec().positionalParameters().stream()
-                    .map(ArgSpec::paramLabel)
-                    .collect(Collectors.joining(" and "));
-            return report.handleParseException(
-                new ParameterException(e.getCommandLine(), "expected " + labels), arguments);
-          }
-          return report.handleParseException(e, arguments);
-        });
+    return withShortErrors(new CommandLine(new MqNode(environment, parts, beforeStop).spec));
   }
 
   /** Reports wrong usage in one line, which mqctl can pass on. */
@@ -169,7 +144,7 @@ public final class MqNode implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws StartFailedException {
+  public Integer call() throws IOException, ConfigException {
     if (spec.commandLine().getParseResult().hasMatchedOption(NodeUsage.FORMATS)) {
       Formats formats = new Formats(Formats.FIRST, parts.build().newestFormat());
       spec.commandLine().getOut().println(formats.version());
@@ -181,7 +156,7 @@ public final class MqNode implements Callable<Integer> {
     try {
       Node node = start();
       started.complete(Optional.of(node));
-      throw new StartFailedException(node.failure().join());
+      throw new IOException(node.failure().join());
     } finally {
       started.complete(Optional.empty());
     }
@@ -195,7 +170,7 @@ public final class MqNode implements Callable<Integer> {
         .ifPresent(beforeStop.andThen(MqNode::stop));
   }
 
-  private Node start() throws StartFailedException {
+  private Node start() throws IOException, ConfigException {
     ParseResult given = spec.commandLine().getParseResult();
     Path configFile = given.matchedPositionalValue(0, null);
     int index = given.matchedPositionalValue(1, 0);
@@ -208,17 +183,14 @@ public final class MqNode implements Callable<Integer> {
     boolean joins = given.hasMatchedOption(NodeUsage.JOIN);
     Optional<TlsSettings> tls = NodeUsage.tls(given);
     Bootstrap bootstrap = bootstrap();
-    NodeConfig config;
-    try {
-      config = NodeConfigReader.read(configFile, index);
-    } catch (ConfigException e) {
-      throw new StartFailedException(e.getMessage(), e);
-    }
+    NodeConfig config = NodeConfigReader.read(configFile, index);
     ConnectionLog log = ConnectionLog.marking(line -> log(config.self().toString(), line));
     NodeAddress address = config.selfAddress();
     Path directory = data != null ? data : Path.of("mqnode-" + address.ip() + "-" + address.port());
     if (initial != null && !existing) {
-      writeInitialLog(config, directory, joins, initial, log);
+      InitialData.writeLog(directory, InitialData.setup(config, joins, Bootstrap.NEW), initial)
+          .ifPresent(
+              entries -> log.accept("starts with an initial log of " + entries + " entries"));
     }
     Node.Options options =
         new Node.Options(
@@ -244,7 +216,7 @@ public final class MqNode implements Callable<Integer> {
     return node;
   }
 
-  private Bootstrap bootstrap() throws StartFailedException {
+  private Bootstrap bootstrap() throws IOException {
     Bootstrap given =
         switch (word(BOOTSTRAP_VARIABLE, "majority")) {
           case "majority" -> Bootstrap.MAJORITY;
@@ -255,7 +227,7 @@ public final class MqNode implements Callable<Integer> {
     return isSet(WAIT_VARIABLE) ? Bootstrap.ORDERED : given;
   }
 
-  private boolean isSet(String variable) throws StartFailedException {
+  private boolean isSet(String variable) throws IOException {
     return switch (word(variable, "false")) {
       case "true" -> true;
       case "false" -> false;
@@ -270,15 +242,15 @@ public final class MqNode implements Callable<Integer> {
         .toLowerCase(Locale.ROOT);
   }
 
-  private StartFailedException invalid(String variable, String expected) {
-    return new StartFailedException(
+  private IOException invalid(String variable, String expected) {
+    return new IOException(
         variable + " must be " + expected + "; got '" + environment.apply(variable) + "'");
   }
 
-  private Optional<String> sqsCredentials() throws StartFailedException {
+  private Optional<String> sqsCredentials() throws IOException {
     Optional<String> pair = NodeSecrets.value(environment, SQS_VARIABLE);
     if (pair.isPresent() && !pair.get().matches("[^:]+:.+")) {
-      throw new StartFailedException(SQS_VARIABLE + " must be ACCESS_KEY:SECRET_KEY");
+      throw new IOException(SQS_VARIABLE + " must be ACCESS_KEY:SECRET_KEY");
     }
     return pair;
   }
@@ -288,28 +260,18 @@ public final class MqNode implements Callable<Integer> {
     System.err.println(LOG_TIME.format(Instant.now()) + " " + node + " " + line);
   }
 
-  private static void writeInitialLog(
-      NodeConfig config, Path directory, boolean joins, Path initial, Consumer<String> log)
-      throws StartFailedException {
-    Identity identity = new Identity(config.clusterId(), config.self());
-    InitialData.writeLog(directory, identity, Node.members(config, joins), initial)
-        .ifPresent(entries -> log.accept("starts with an initial log of " + entries + " entries"));
-  }
-
   private static void restore(Node.Options options, Path backup, Consumer<String> log)
-      throws StartFailedException {
+      throws IOException {
     NodeConfig config = options.config();
     if (options.joins()) {
-      throw new StartFailedException(
+      throw new IOException(
           "--restore cannot be combined with --join; a joining node gets its data from the leader");
     }
-    MemoryBudget memory = MemoryBudget.of(config);
-    Identity identity = new Identity(config.clusterId(), config.self());
     InitialData.restore(
             options.data(),
-            InitialData.setup(identity, Node.members(config, false), options.bootstrap()),
+            InitialData.setup(config, false, options.bootstrap()),
             backup,
-            memory.queueBytes() + memory.uncommittedBytes(),
+            MemoryBudget.of(config).restoredBytes(),
             options.isOpen() && !options.mayBeOpen())
         .ifPresent(
             restored ->

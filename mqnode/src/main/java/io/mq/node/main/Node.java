@@ -37,6 +37,7 @@ import io.mq.shared.config.NodeSnapshots;
 import io.mq.shared.events.EventFile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.ErrorCode;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -310,10 +311,10 @@ final class Node {
    * Starts a node, which accepts requests when this returns.
    *
    * @param mark a file to create before the node meets a peer
-   * @throws StartFailedException if it cannot start; ports and data directory are released
+   * @throws IOException if it cannot start; ports and data directory are released
    */
   static Node start(Options options, ConnectionLog log, NodeParts parts, Optional<Path> mark)
-      throws StartFailedException {
+      throws IOException {
     NodeConfig config = options.config();
     NodeAddress address = config.selfAddress();
     ListeningPort clients = null;
@@ -347,13 +348,11 @@ final class Node {
       }
       directory.data().opened().lost().ifPresent(what -> events.storage("under repair: " + what));
       return new Node(options, ports, users, events, book, faults, directory, log, parts);
-    } catch (IOException | StartFailedException e) {
+    } catch (IOException e) {
       closeQuietly(clients);
       closeQuietly(peers);
       metrics.ifPresent(Node::closeQuietly);
-      throw e instanceof StartFailedException known
-          ? known
-          : new StartFailedException(e.getMessage(), e);
+      throw e;
     }
   }
 
@@ -370,7 +369,7 @@ final class Node {
 
   private static LockedDirectory openData(
       Options options, NodeFaults faults, Consumer<String> log, NodeParts parts)
-      throws StartFailedException {
+      throws IOException {
     NodeConfig config = options.config();
     DataDirectory.Setup setup =
         new DataDirectory.Setup(
@@ -528,10 +527,11 @@ final class Node {
         users.isOpenToAll());
   }
 
-  private static void closeQuietly(ListeningPort port) {
-    if (port != null) {
+  /** Releases a port or a directory, which may be null, after a start has failed. */
+  static void closeQuietly(Closeable opened) {
+    if (opened != null) {
       try {
-        port.close();
+        opened.close();
       } catch (IOException e) {
         // The caller reports the original failure.
       }

@@ -6,6 +6,7 @@ import io.mq.node.server.auth.Signature;
 import io.mq.node.server.auth.UserDirectory;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.OpenAccess;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -25,10 +26,10 @@ record NodeUsers(
   /**
    * Reads the users, if the node has any, and logs who gets in without being one of them.
    *
-   * @throws StartFailedException if the node would be open to other machines without being told
+   * @throws IOException if the node would be open to other machines without being told
    */
   static NodeUsers load(Node.Options options, boolean isLoopback, Consumer<String> log)
-      throws StartFailedException {
+      throws IOException {
     Optional<Signature> sqsKey = options.sqsCredentials().map(Signature::ofPair);
     if (options.users().isEmpty() && sqsKey.isEmpty()) {
       boolean isOpenToAll = options.isOpen() && !isLoopback;
@@ -37,7 +38,7 @@ record NodeUsers(
             "open to all: anyone who reaches %s:%d can read, purge and delete every topic"
                 .formatted(options.config().listenIp(), options.config().selfAddress().port());
         if (!options.mayBeOpen()) {
-          throw new StartFailedException("this node would be " + danger + "; " + ADVICE);
+          throw new IOException("this node would be " + danger + "; " + ADVICE);
         }
         log.accept("is " + danger);
       }
@@ -48,7 +49,7 @@ record NodeUsers(
       return new NodeUsers(authenticator, Optional.empty(), false);
     }
     if (options.secrets().cluster().isEmpty()) {
-      throw new StartFailedException(
+      throw new IOException(
           "--users needs "
               + NodeSecrets.CLUSTER_SECRET
               + ", or any process on this machine could act as a node; set it to the same random"
@@ -65,7 +66,7 @@ record NodeUsers(
       }
       return new NodeUsers(authenticator, Optional.of(directory), false);
     } catch (ConfigException e) {
-      throw new StartFailedException(e.getMessage(), e);
+      throw new IOException(e.getMessage(), e);
     }
   }
 }

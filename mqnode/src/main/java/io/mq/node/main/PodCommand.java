@@ -1,6 +1,7 @@
 package io.mq.node.main;
 
 import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DataDirectory;
 import io.mq.node.server.admin.AdminToken;
 import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.http.HttpServer;
@@ -13,7 +14,6 @@ import io.mq.node.server.pod.Volume;
 import io.mq.node.server.pod.WaitingPod;
 import io.mq.node.server.tls.NodeTls;
 import io.mq.node.server.tls.TlsSettings;
-import io.mq.node.storage.Identity;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Http;
@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,8 +119,7 @@ final class PodCommand implements Callable<Integer> {
   private PodAddress self;
 
   @Override
-  public Integer call()
-      throws IOException, ConfigException, StartFailedException, InterruptedException {
+  public Integer call() throws IOException, ConfigException, InterruptedException {
     self =
         PodAddress.parse(host)
             .orElseThrow(
@@ -163,8 +163,7 @@ final class PodCommand implements Callable<Integer> {
   }
 
   /** Serves the probes and the admin API of a waiting pod until its node may start. */
-  private void await(Volume volume)
-      throws IOException, ConfigException, StartFailedException, InterruptedException {
+  private void await(Volume volume) throws IOException, ConfigException, InterruptedException {
     List<String> tokens = NodeSecrets.read(System::getenv).adminTokens();
     if (tokens.isEmpty()) {
       throw new ConfigException("a pod needs " + MqNode.TOKEN_VARIABLE);
@@ -256,7 +255,7 @@ final class PodCommand implements Callable<Integer> {
   }
 
   /** Creates the data directory now, so that the node never starts without one. */
-  private void createData(Volume volume) throws IOException, ConfigException, StartFailedException {
+  private void createData(Volume volume) throws IOException, ConfigException {
     PodName name = volume.name().orElseThrow();
     boolean joins = name.founders().isEmpty();
     List<Object> addresses =
@@ -267,21 +266,15 @@ final class PodCommand implements Callable<Integer> {
                 .toList();
     int index = joins ? 0 : name.founders().indexOf(volume.id());
     NodeConfig config = NodeConfigReader.parse(config(name, addresses), index);
-    Identity identity = new Identity(config.clusterId(), config.self());
+    DataDirectory.Setup setup = InitialData.setup(config, joins, Bootstrap.NEW);
     Optional<Path> backup = volume.backup();
     if (backup.isPresent()) {
-      MemoryBudget memory = MemoryBudget.of(config);
-      long maxBytes = memory.queueBytes() + memory.uncommittedBytes();
-      InitialData.restore(
-              volume.data(),
-              InitialData.setup(identity, Node.members(config, joins), Bootstrap.NEW),
-              backup.get(),
-              maxBytes,
-              false)
+      long maxBytes = MemoryBudget.of(config).restoredBytes();
+      InitialData.restore(volume.data(), setup, backup.get(), maxBytes, false)
           .ifPresent(restored -> log("restored the backup of " + restored.createdAt()));
     }
     try (FileDisk disk = FileDisk.open(volume.data())) {
-      InitialData.create(disk, identity, Node.members(config, joins));
+      DataDirectory.create(disk, setup, new SecureRandom());
     }
     volume.complete();
     log("is " + name.node() + " of cluster " + name.clusterId());

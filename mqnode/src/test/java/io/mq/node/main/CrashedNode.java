@@ -58,8 +58,7 @@ public final class CrashedNode implements AutoCloseable {
   private final NodeLoop loop;
   final Introductions introductions;
 
-  CrashedNode(Path folder, boolean mustExist, UnaryOperator<Disk> disk)
-      throws StartFailedException {
+  CrashedNode(Path folder, boolean mustExist, UnaryOperator<Disk> disk) throws IOException {
     DataDirectory.Setup setup =
         new DataDirectory.Setup(
             new Identity("crashed", SELF),

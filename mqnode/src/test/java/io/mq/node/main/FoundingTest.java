@@ -11,10 +11,8 @@ import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.replica.identity.Founding;
 import io.mq.node.replica.identity.KnownPeers;
 import io.mq.node.server.api.HttpCaller;
-import io.mq.node.storage.Identity;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.node.tools.offline.BackupCommand;
-import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -115,10 +113,7 @@ final class FoundingTest {
     backUp(cluster.data(2), cluster.data(3));
     InitialData.restore(
         cluster.data(1),
-        InitialData.setup(
-            new Identity("test", new NodeId(1)),
-            Node.members(cluster.options(1).config(), false),
-            Bootstrap.NEW),
+        InitialData.setup(cluster.options(1).config(), false, Bootstrap.NEW),
         folder.resolve("saved"),
         Long.MAX_VALUE,
         false);

@@ -10,6 +10,9 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Entry;
+import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.identity.Bootstrap;
+import io.mq.node.replica.identity.DataDirectory;
 import io.mq.node.replica.identity.Origin;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogSettings;
@@ -17,6 +20,7 @@ import io.mq.node.storage.Recovered;
 import io.mq.node.storage.SegmentedLog;
 import io.mq.node.storage.disk.FileDisk;
 import io.mq.shared.id.NodeId;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +34,10 @@ class InitialLogTest {
 
   private static final Configuration MEMBERS =
       Configuration.of(List.of(new NodeId(1), new NodeId(2), new NodeId(3)));
+
+  private static final DataDirectory.Setup SETUP =
+      new DataDirectory.Setup(
+          IDENTITY, MEMBERS, Bootstrap.NEW, LogSettings.DEFAULT, AdmissionRules.SOUND);
 
   @TempDir Path folder;
 
@@ -45,7 +53,7 @@ class InitialLogTest {
             "{\"term\":4,\"log\":[{\"term\":1},{\"term\":1,\"create\":\"t\"},"
                 + "{\"term\":3,\"put\":\"t\",\"message\":\"hello\"}]}");
 
-    assertEquals(Optional.of(3), InitialData.writeLog(data, IDENTITY, MEMBERS, file));
+    assertEquals(Optional.of(3), InitialData.writeLog(data, SETUP, file));
 
     try (FileDisk disk = FileDisk.open(data)) {
       assertEquals(MEMBERS, Origin.read(disk).orElseThrow().initial());
@@ -68,21 +76,19 @@ class InitialLogTest {
   @Test
   void existing_data_is_kept() throws Exception {
     Path data = folder.resolve("data");
-    InitialData.writeLog(data, IDENTITY, MEMBERS, file("{\"term\":1,\"log\":[{\"term\":1}]}"));
+    InitialData.writeLog(data, SETUP, file("{\"term\":1,\"log\":[{\"term\":1}]}"));
 
     assertEquals(
-        Optional.empty(),
-        InitialData.writeLog(data, IDENTITY, MEMBERS, file("{\"term\":9,\"log\":[]}")));
+        Optional.empty(), InitialData.writeLog(data, SETUP, file("{\"term\":9,\"log\":[]}")));
   }
 
   @Test
   void an_invalid_log_is_rejected() throws Exception {
     Path file = file("{\"term\":1,\"log\":[{\"term\":2},{\"term\":1}]}");
 
-    StartFailedException refused =
+    IOException refused =
         assertThrows(
-            StartFailedException.class,
-            () -> InitialData.writeLog(folder.resolve("data"), IDENTITY, MEMBERS, file));
+            IOException.class, () -> InitialData.writeLog(folder.resolve("data"), SETUP, file));
 
     assertTrue(refused.getMessage().contains("terms must not decrease"), refused.getMessage());
   }

@@ -65,7 +65,7 @@ class InspectCommandTest {
   }
 
   private int inspect(String... arguments) {
-    CommandLine command = InspectCommand.commandLine();
+    CommandLine command = MqNode.subcommand("inspect");
     command.setOut(new PrintWriter(out)).setErr(new PrintWriter(err));
     return command.execute(arguments);
   }
@@ -106,7 +106,8 @@ class InspectCommandTest {
         "mqnode inspect: data directory " + directory.resolve("nothing") + " does not exist",
         err.toString().trim());
     assertEquals(2, inspect("-o", "xml", directory.toString()));
-    assertTrue(err.toString().contains("expected table or json; got xml"), err.toString());
+    assertTrue(
+        err.toString().contains("[TABLE, JSON] (case-insensitive) but was 'xml'"), err.toString());
   }
 
   private List<String> files() throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.server.api.HttpCaller;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -198,7 +199,7 @@ final class MonitoringTest {
       assertEquals("200 ok\n", monitor.answer("GET", "/livez", null));
       assertEquals(404, monitor.call("GET", "/v1/topics", null).statusCode());
 
-      String taken = assertThrows(StartFailedException.class, () -> cluster.start(2)).getMessage();
+      String taken = assertThrows(IOException.class, () -> cluster.start(2)).getMessage();
       assertTrue(taken.startsWith("cannot listen on 127.0.0.1:" + port), taken);
       cluster.stop(1);
       cluster.start(2); // Both nodes have released their ports.

@@ -34,7 +34,9 @@ final class MqNodeTest {
   @Test
   void missing_arguments_are_named() {
     assertEquals(ExitCode.USAGE, run());
-    assertTrue(err.toString().startsWith("expected CONFIG.json and INDEX"), err.toString());
+    assertTrue(
+        err.toString().startsWith("Missing required parameters: 'CONFIG.json', 'INDEX'"),
+        err.toString());
   }
 
   @ParameterizedTest

@@ -14,6 +14,7 @@ import io.mq.node.server.loop.ReplicaPort;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpResponse;
@@ -322,7 +323,7 @@ final class NodeTest {
 
   private static String startFails(Node.Options options) {
     return assertThrows(
-            StartFailedException.class,
+            IOException.class,
             () -> Node.start(options, line -> {}, NodeParts.SOUND, Optional.empty()))
         .getMessage();
   }

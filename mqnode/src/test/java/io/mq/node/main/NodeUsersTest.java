@@ -8,6 +8,7 @@ import io.mq.node.replica.identity.Bootstrap;
 import io.mq.node.server.auth.NodeSecrets;
 import io.mq.node.server.tls.TlsSettings;
 import io.mq.shared.config.NodeConfigReader;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ final class NodeUsersTest {
   @Test
   void other_machines_are_served_without_credentials_only_on_request() throws Exception {
     assertTrue(load(true).authenticator().isOpen());
-    String refusal = assertThrows(StartFailedException.class, () -> load(false)).getMessage();
+    String refusal = assertThrows(IOException.class, () -> load(false)).getMessage();
     assertTrue(refusal.contains("192.0.2.1:4001") && refusal.contains("MQ_OPEN=true"), refusal);
 
     mayBeOpen = true;
@@ -58,7 +59,7 @@ final class NodeUsersTest {
   @Test
   void tls_is_enough_only_if_clients_need_a_certificate() throws Exception {
     useTls(TlsSettings.Mode.REQUIRED);
-    assertThrows(StartFailedException.class, () -> load(false));
+    assertThrows(IOException.class, () -> load(false));
 
     useTls(TlsSettings.Mode.MUTUAL);
     assertFalse(load(false).isOpenToAll());

@@ -67,19 +67,17 @@ final class RestoredBackupTest {
     return new BackupMessage(id, 0, 0, Collections.emptySortedMap());
   }
 
-  private Optional<BackupSummary> restore(long maxQueueBytes) throws StartFailedException {
-    return InitialData.restore(
-        data, InitialData.setup(N1, MEMBERS, Bootstrap.NEW), backup, maxQueueBytes, false);
+  private Optional<BackupSummary> restore(long maxQueueBytes) throws IOException {
+    return InitialData.restore(data, setup(Bootstrap.NEW), backup, maxQueueBytes, false);
   }
 
-  private LockedDirectory open() throws StartFailedException {
-    return LockedDirectory.open(
-        data,
-        new DataDirectory.Setup(
-            N1, MEMBERS, Bootstrap.MAJORITY, LogSettings.DEFAULT, AdmissionRules.SOUND),
-        true,
-        disk -> disk,
-        _ -> {});
+  private static DataDirectory.Setup setup(Bootstrap bootstrap) {
+    return new DataDirectory.Setup(
+        N1, MEMBERS, bootstrap, LogSettings.DEFAULT, AdmissionRules.SOUND);
+  }
+
+  private LockedDirectory open() throws IOException {
+    return LockedDirectory.open(data, setup(Bootstrap.MAJORITY), true, disk -> disk, _ -> {});
   }
 
   @Test
@@ -111,15 +109,13 @@ final class RestoredBackupTest {
   @Test
   void a_damaged_or_too_large_backup_creates_no_data() throws Exception {
     assertTrue(
-        assertThrows(StartFailedException.class, () -> restore(60))
-            .getMessage()
-            .contains("larger heap"));
+        assertThrows(IOException.class, () -> restore(60)).getMessage().contains("larger heap"));
     byte[] whole = Files.readAllBytes(backup);
     Files.write(backup, Arrays.copyOf(whole, whole.length - 1));
     assertEquals(
         "backup " + backup + " cannot be used: truncated after 2 messages",
-        assertThrows(StartFailedException.class, () -> restore(MUCH)).getMessage());
-    assertThrows(StartFailedException.class, this::open);
+        assertThrows(IOException.class, () -> restore(MUCH)).getMessage());
+    assertThrows(IOException.class, this::open);
 
     Files.write(backup, whole);
     restore(MUCH);
@@ -132,18 +128,17 @@ final class RestoredBackupTest {
   @Test
   void a_node_without_data_and_backup_is_told_about_its_disk() throws IOException {
     Files.delete(backup);
-    String message = assertThrows(StartFailedException.class, () -> restore(MUCH)).getMessage();
+    String message = assertThrows(IOException.class, () -> restore(MUCH)).getMessage();
     assertTrue(message.contains("mount its disk or replace it"), message);
   }
 
-  private Optional<BackupSummary> restoreForAnyone() throws StartFailedException {
-    return InitialData.restore(
-        data, InitialData.setup(N1, MEMBERS, Bootstrap.NEW), backup, MUCH, true);
+  private Optional<BackupSummary> restoreForAnyone() throws IOException {
+    return InitialData.restore(data, setup(Bootstrap.NEW), backup, MUCH, true);
   }
 
   @Test
   void an_open_node_restores_only_the_backup_of_an_open_cluster() throws Exception {
-    String refusal = assertThrows(StartFailedException.class, this::restoreForAnyone).getMessage();
+    String refusal = assertThrows(IOException.class, this::restoreForAnyone).getMessage();
     assertTrue(refusal.contains("may have had users") && refusal.contains("MQ_OPEN"), refusal);
 
     write(true);

@@ -117,7 +117,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Starts a node that is not a member yet. */
-  void startJoining(int number) throws IOException, StartFailedException {
+  void startJoining(int number) throws IOException {
     addresses.add(new NodeAddress(new NodeId(number), "127.0.0.1", freePort(), freePort()));
     Node.Options plain = options(number);
     Node.Options joining =
@@ -192,7 +192,7 @@ final class TestCluster implements AutoCloseable {
         .orElseThrow();
   }
 
-  void start(int number) throws StartFailedException {
+  void start(int number) throws IOException {
     running.put(
         number,
         Node.start(
@@ -233,7 +233,7 @@ final class TestCluster implements AutoCloseable {
     return to;
   }
 
-  void startAll() throws StartFailedException {
+  void startAll() throws IOException {
     for (int number = 1; number <= addresses.size(); number++) {
       start(number);
     }

@@ -227,7 +227,7 @@ class TlsClusterTest {
         .replace(
             certificate("node").addSubjectAlternativeName("localhost").signedBy(ca).build(), ca);
     files.forEach((number, own) -> cluster.tls.put(number, own.settings(Mode.REQUIRED)));
-    StartFailedException e = assertThrows(StartFailedException.class, () -> cluster.start(2));
+    IOException e = assertThrows(IOException.class, () -> cluster.start(2));
     assertTrue(e.getMessage().contains("is not for 127.0.0.1"), e::getMessage);
 
     cluster.start(1);

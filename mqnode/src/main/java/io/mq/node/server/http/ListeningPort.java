@@ -1,6 +1,7 @@
 package io.mq.node.server.http;
 
 import io.mq.node.server.tls.NodeTls;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * A port opened before its server starts: connections wait in its backlog. Confined to one thread
  * until then.
  */
-public final class ListeningPort implements AutoCloseable {
+public final class ListeningPort implements Closeable {
 
   /** The most that Linux allows by default. A connection that finds it full loses a second. */
   private static final int BACKLOG = 4096;
