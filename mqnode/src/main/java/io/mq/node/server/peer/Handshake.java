@@ -9,8 +9,11 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /**
@@ -63,30 +66,14 @@ final class Handshake {
   private static final String NO_SECRET = "none";
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /** The claims of a dialer. A field is null if its header was missing. */
-  record Hello(
-      String node,
-      String url,
-      String incarnation,
-      String peer,
-      String cluster,
-      String version,
-      String channel,
-      String nonce,
-      String proof,
-      String otherProofs) {
+  /** The headers that every proof covers, in the order in which they are signed. */
+  private static final List<String> CLAIMS =
+      List.of(NODE, URL, INCARNATION, PEER, CLUSTER, VERSION, CHANNEL, NONCE);
 
-    Hello withProofs(String first, String others) {
-      return new Hello(
-          node, url, incarnation, peer, cluster, version, channel, nonce, first, others);
-    }
-
-    /** Returns true if the expected proof is {@code first} or one of the others. */
-    private boolean proves(String expected, String first) {
-      return isSame(expected, first)
-          || (otherProofs != null
-              && Stream.of(otherProofs.split(" ")).anyMatch(other -> isSame(expected, other)));
-    }
+  /** The headers that a dialer sends. */
+  interface Hello {
+    /** Returns null if the header is missing. */
+    String get(String header);
   }
 
   /**
@@ -105,28 +92,32 @@ final class Handshake {
     this.secrets = self.secrets().isEmpty() ? List.of(NO_SECRET) : self.secrets();
   }
 
-  /** Creates the signed claims for opening a connection to {@code peer}. */
-  Hello hello(NodeId peer, Channel channel) {
-    Hello unsigned =
-        new Hello(
-            self.node().toString(),
-            self.url(),
-            self.incarnation(),
-            peer.toString(),
-            self.clusterId(),
-            self.formats().get().requiredOfPeers().version(),
-            channel.word(),
-            nonce(),
-            null,
-            null);
+  /** Returns the headers that open a connection to {@code peer}, with their proofs. */
+  Map<String, String> hello(NodeId peer, Channel channel, Optional<String> greeting) {
+    Map<String, String> hello = new LinkedHashMap<>();
+    hello.put(NODE, self.node().toString());
+    hello.put(URL, self.url());
+    hello.put(INCARNATION, self.incarnation());
+    hello.put(PEER, peer.toString());
+    hello.put(CLUSTER, self.clusterId());
+    hello.put(VERSION, self.formats().get().requiredOfPeers().version());
+    hello.put(CHANNEL, channel.word());
+    hello.put(DIGESTS, "1");
+    hello.put(NONCE, nonce());
+    hello.put(PROOF, proof(secrets.getFirst(), "dial", hello::get, ""));
+    Optional<String> moved = self.moved().get().map(MemberAddress::text);
     List<String> others = new ArrayList<>();
     for (String secret : secrets.subList(1, secrets.size())) {
-      others.add(proof(secret, "dial", unsigned, ""));
-      self.moved().get().ifPresent(to -> others.add(proof(secret, "moved", unsigned, to.text())));
+      others.add(proof(secret, "dial", hello::get, ""));
+      moved.ifPresent(to -> others.add(proof(secret, "moved", hello::get, to)));
     }
-    return unsigned.withProofs(
-        proof(secrets.getFirst(), "dial", unsigned, ""),
-        others.isEmpty() ? null : String.join(" ", others));
+    if (!others.isEmpty()) {
+      hello.put(OTHER_PROOFS, String.join(" ", others));
+    }
+    moved.ifPresent(
+        to -> hello.put(MOVED, proof(secrets.getFirst(), "moved", hello::get, to) + " " + to));
+    greeting.ifPresent(text -> hello.put(STORAGE, signGreeting(hello::get, true, text)));
+    return hello;
   }
 
   /**
@@ -137,7 +128,7 @@ final class Handshake {
   Optional<Refusal> refuse(Hello hello, boolean fromLoopback) {
     // Checked first, because other versions may compute the proof differently.
     Formats formats = self.formats().get();
-    Optional<Formats> ofPeer = Formats.parse(hello.version());
+    Optional<Formats> ofPeer = Formats.parse(hello.get(VERSION));
     if (ofPeer.filter(formats.requiredOfPeers()::overlap).isEmpty()) {
       String advice =
           ofPeer.filter(Formats::isBeforeLastRelease).isPresent()
@@ -145,7 +136,8 @@ final class Handshake {
               : "run the newer version on both";
       return misconfigured(
           "%s runs mq %s and %s runs %s, which do not work together; %s"
-              .formatted(self.node(), formats.version(), hello.node(), hello.version(), advice));
+              .formatted(
+                  self.node(), formats.version(), hello.get(NODE), hello.get(VERSION), advice));
     }
     if (self.secrets().isEmpty()) {
       if (!fromLoopback) {
@@ -155,40 +147,34 @@ final class Handshake {
     } else if (sharedSecret(hello).isEmpty()) {
       return unauthenticated("the proof of the cluster secret is missing or wrong");
     }
-    if (!self.clusterId().equals(hello.cluster())) {
-      return misconfigured("this is cluster " + self.clusterId() + ", not " + hello.cluster());
+    if (!self.clusterId().equals(hello.get(CLUSTER))) {
+      return misconfigured("this is cluster " + self.clusterId() + ", not " + hello.get(CLUSTER));
     }
-    if (Channel.of(hello.channel()).isEmpty()) {
-      return misconfigured("no connection is for " + hello.channel());
+    if (Channel.of(hello.get(CHANNEL)).isEmpty()) {
+      return misconfigured("no connection is for " + hello.get(CHANNEL));
     }
-    if (!self.node().toString().equals(hello.peer())) {
-      return misconfigured("this is " + self.node() + ", not " + hello.peer());
+    if (!self.node().toString().equals(hello.get(PEER))) {
+      return misconfigured("this is " + self.node() + ", not " + hello.get(PEER));
     }
-    Optional<NodeId> node = hello.node() == null ? Optional.empty() : NodeId.parse(hello.node());
+    Optional<NodeId> node = Optional.ofNullable(hello.get(NODE)).flatMap(NodeId::parse);
     if (node.isEmpty() || node.get().equals(self.node())) {
-      return misconfigured("no peer of " + self.node() + " is called " + hello.node());
+      return misconfigured("no peer of " + self.node() + " is called " + hello.get(NODE));
     }
-    if (hello.url() == null || !hello.url().matches("https?://[^\\s/]+")) {
-      return misconfigured("expected the address of the peer; got " + hello.url());
+    if (hello.get(URL) == null || !hello.get(URL).matches("https?://[^\\s/]+")) {
+      return misconfigured("expected the address of the peer; got " + hello.get(URL));
     }
-    if (hello.incarnation() == null || !hello.incarnation().matches("[0-9a-f]{1,16}")) {
-      return misconfigured("a peer says which data directory it has; got " + hello.incarnation());
+    String incarnation = hello.get(INCARNATION);
+    if (incarnation == null || !incarnation.matches("[0-9a-f]{1,16}")) {
+      return misconfigured("a peer says which data directory it has; got " + incarnation);
     }
     return Optional.empty();
   }
 
-  /** Returns the signed new address of this node, if it has moved. */
-  Optional<String> announce(Hello hello) {
-    return self.moved()
-        .get()
-        .map(MemberAddress::text)
-        .map(text -> proof(secrets.getFirst(), "moved", hello, text) + " " + text);
-  }
-
-  /** Returns the address in a dialer's announcement; empty if that is null or not authentic. */
-  Optional<MemberAddress> announced(Hello hello, String announcement) {
+  /** Returns the new address that a dialer announces; empty if there is no authentic one. */
+  Optional<MemberAddress> announced(Hello hello) {
+    String announcement = hello.get(MOVED);
     String[] parts = announcement == null ? new String[0] : announcement.split(" ", 2);
-    return parts.length == 2 && hello.proves(serverProof("moved", hello, parts[1]), parts[0])
+    return parts.length == 2 && proves(hello, serverProof("moved", hello, parts[1]), parts[0])
         ? MemberAddress.parse(parts[1])
         : Optional.empty();
   }
@@ -265,8 +251,16 @@ final class Handshake {
 
   private Optional<String> sharedSecret(Hello hello) {
     return secrets.stream()
-        .filter(secret -> hello.proves(proof(secret, "dial", hello, ""), hello.proof()))
+        .filter(secret -> proves(hello, proof(secret, "dial", hello, ""), hello.get(PROOF)))
         .findFirst();
+  }
+
+  /** Returns true if the expected proof is {@code first} or one of the dialer's others. */
+  private static boolean proves(Hello hello, String expected, String first) {
+    String others = hello.get(OTHER_PROOFS);
+    return isSame(expected, first)
+        || (others != null
+            && Stream.of(others.split(" ")).anyMatch(other -> isSame(expected, other)));
   }
 
   /** A server without a secret accepts dialers with which it shares none. */
@@ -275,20 +269,9 @@ final class Handshake {
   }
 
   private static String proof(String secret, String side, Hello hello, String challenge) {
-    String signed =
-        String.join(
-            "\n",
-            "mq-link",
-            side,
-            hello.node(),
-            hello.url(),
-            hello.incarnation(),
-            hello.peer(),
-            hello.cluster(),
-            hello.version(),
-            hello.channel(),
-            hello.nonce(),
-            challenge);
+    StringJoiner claims = new StringJoiner("\n");
+    CLAIMS.forEach(header -> claims.add(hello.get(header)));
+    String signed = String.join("\n", "mq-link", side, claims.toString(), challenge);
     return HexFormat.of().formatHex(Digests.hmac(secret.getBytes(StandardCharsets.UTF_8), signed));
   }
 }

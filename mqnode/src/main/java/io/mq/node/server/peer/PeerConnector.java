@@ -115,8 +115,8 @@ final class PeerConnector {
 
   /** Starts to open a connection. Events arrive on other threads. */
   WebSocket dial(Channel channel, Events events) {
-    Handshake.Hello hello = handshake.hello(peer, channel);
-    return client.newWebSocket(request(hello), new Listener(hello, channel, events));
+    Request hello = hello(channel);
+    return client.newWebSocket(hello, new Listener(hello::header, channel, events));
   }
 
   /**
@@ -125,15 +125,15 @@ final class PeerConnector {
    * connection.
    */
   void greetAgain() {
-    Handshake.Hello hello = handshake.hello(peer, Channel.LINK);
+    Request hello = hello(Channel.LINK);
     client
-        .newCall(request(hello).newBuilder().header("Connection", "close").build())
+        .newCall(hello.newBuilder().header("Connection", "close").build())
         .enqueue(
             new Callback() {
               @Override
               public void onResponse(Call call, Response response) {
                 response.close();
-                Optional<String> answer = greeting(hello, response);
+                Optional<String> answer = greeting(hello::header, response);
                 refusal(response)
                     .flatMap(Refused::permanent)
                     .ifPresentOrElse(
@@ -151,28 +151,9 @@ final class PeerConnector {
     return problem;
   }
 
-  private Request request(Handshake.Hello hello) {
-    Request.Builder request =
-        new Request.Builder()
-            .url(url + PeerEndpoint.PATH)
-            .header(Handshake.NODE, hello.node())
-            .header(Handshake.URL, hello.url())
-            .header(Handshake.INCARNATION, hello.incarnation())
-            .header(Handshake.PEER, hello.peer())
-            .header(Handshake.CLUSTER, hello.cluster())
-            .header(Handshake.VERSION, hello.version())
-            .header(Handshake.CHANNEL, hello.channel())
-            .header(Handshake.DIGESTS, "1")
-            .header(Handshake.NONCE, hello.nonce())
-            .header(Handshake.PROOF, hello.proof());
-    if (hello.otherProofs() != null) {
-      request.header(Handshake.OTHER_PROOFS, hello.otherProofs());
-    }
-    handshake.announce(hello).ifPresent(address -> request.header(Handshake.MOVED, address));
-    greeter
-        .greet(peer)
-        .ifPresent(
-            text -> request.header(Handshake.STORAGE, handshake.signGreeting(hello, true, text)));
+  private Request hello(Channel channel) {
+    Request.Builder request = new Request.Builder().url(url + PeerEndpoint.PATH);
+    handshake.hello(peer, channel, greeter.greet(peer)).forEach(request::header);
     return request.build();
   }
 

@@ -214,11 +214,11 @@ public final class PeerEndpoint {
   }
 
   private HttpResponse admit(HttpRequest request) throws ApiException {
-    Handshake.Hello hello = hello(request);
+    Handshake.Hello hello = request::header;
     // Without a node id there is nothing to verify. Answers alike with and without a cluster
     // secret.
     Optional<Handshake.Refusal> refusal =
-        hello.node() == null
+        hello.get(Handshake.NODE) == null
             ? Optional.of(new Handshake.Refusal(true, "missing header " + Handshake.NODE))
             : handshake.refuse(hello, request.isFromLoopback());
     if (refusal.isPresent()) {
@@ -227,14 +227,15 @@ public final class PeerEndpoint {
       throw new ApiException(
           no.unauthenticated() ? ErrorCode.UNAUTHORIZED : ErrorCode.BAD_REQUEST, no.reason());
     }
-    NodeId peer = NodeId.parse(hello.node()).orElseThrow();
-    Optional<MemberAddress> moved = handshake.announced(hello, request.header(Handshake.MOVED));
+    NodeId peer = NodeId.parse(hello.get(Handshake.NODE)).orElseThrow();
+    String url = hello.get(Handshake.URL);
+    Optional<MemberAddress> moved = handshake.announced(hello);
     try {
       if (request.isSecure()) {
         requireCertificate(
             request,
             peer,
-            moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(hello.url()));
+            moved.map(MemberAddress::peerUrl).or(() -> authorizer.url(peer)).orElse(url));
       }
       authorizer.authorize(
           peer, handshake.greeting(hello, true, request.header(Handshake.STORAGE)));
@@ -252,37 +253,23 @@ public final class PeerEndpoint {
     if (request.header("Sec-WebSocket-Version") == null) {
       throw ApiException.badRequest(PATH + " accepts WebSocket connections only");
     }
-    int newestFormat = Formats.parse(hello.version()).orElseThrow().newest();
+    int newestFormat = Formats.parse(hello.get(Handshake.VERSION)).orElseThrow().newest();
     String challenge = Handshake.nonce();
     String confirmation = handshake.confirmation(hello, challenge);
     request.setAttribute(
         VERIFIED_PEER,
-        new Admitted(peer, hello.url(), moved, newestFormat, servedChannel(hello), confirmation));
+        new Admitted(peer, url, moved, newestFormat, servedChannel(hello), confirmation));
     return HttpResponse.empty(101)
         .header(Handshake.CHALLENGE, challenge)
         .header(Handshake.PROOF, handshake.answer(hello, challenge));
   }
 
   private Channel servedChannel(Handshake.Hello hello) throws ApiException {
-    Channel channel = Channel.of(hello.channel()).orElseThrow();
+    Channel channel = Channel.of(hello.get(Handshake.CHANNEL)).orElseThrow();
     if (channel == Channel.FORWARD && pipeListeners == null) {
       throw new ApiException(ErrorCode.BUSY, "this node is starting");
     }
     return channel;
-  }
-
-  private static Handshake.Hello hello(HttpRequest request) {
-    return new Handshake.Hello(
-        request.header(Handshake.NODE),
-        request.header(Handshake.URL),
-        request.header(Handshake.INCARNATION),
-        request.header(Handshake.PEER),
-        request.header(Handshake.CLUSTER),
-        request.header(Handshake.VERSION),
-        request.header(Handshake.CHANNEL),
-        request.header(Handshake.NONCE),
-        request.header(Handshake.PROOF),
-        request.header(Handshake.OTHER_PROOFS));
   }
 
   /** The handshake has verified the certificate, but cannot know whose name it must have. */

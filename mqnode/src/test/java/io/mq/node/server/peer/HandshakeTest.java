@@ -6,10 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.replica.link.MemberAddress;
+import io.mq.node.server.auth.Digests;
 import io.mq.node.server.peer.Handshake.Hello;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Formats;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +27,7 @@ final class HandshakeTest {
 
   private final Handshake n1 = of(N1, "blue", "secret");
   private final Handshake n2 = of(N2, "blue", "secret");
-  private final Hello hello = n1.hello(N2, Channel.LINK);
+  private final Hello hello = hello(n1, N2, Channel.LINK);
 
   @Test
   void given_the_same_secret_then_both_sides_authenticate() {
@@ -50,52 +54,61 @@ final class HandshakeTest {
 
   @Test
   void given_the_proof_of_the_dialer_sent_back_then_it_is_rejected() {
-    assertFalse(n1.confirm(hello, "", hello.proof()).isPresent());
+    assertFalse(n1.confirm(hello, "", hello.get(Handshake.PROOF)).isPresent());
   }
 
   @Test
   void given_any_field_changed_then_the_proof_is_wrong() {
-    Hello h = hello;
-    Hello[] forged = {
-      with(
-          h, "n3", h.url(), h.incarnation(), h.peer(), h.cluster(), h.version(), "link", h.nonce()),
-      with(
-          h,
-          h.node(),
-          "http://x",
-          h.incarnation(),
-          h.peer(),
-          h.cluster(),
-          h.version(),
-          "link",
-          h.nonce()),
-      with(h, h.node(), h.url(), "beef", h.peer(), h.cluster(), h.version(), "link", h.nonce()),
-      with(
-          h, h.node(), h.url(), h.incarnation(), "n3", h.cluster(), h.version(), "link", h.nonce()),
-      with(h, h.node(), h.url(), h.incarnation(), h.peer(), "red", h.version(), "link", h.nonce()),
-      with(
-          h,
-          h.node(),
-          h.url(),
-          h.incarnation(),
-          h.peer(),
-          h.cluster(),
-          h.version(),
-          "snapshot",
-          h.nonce()),
-      with(h, h.node(), h.url(), h.incarnation(), h.peer(), h.cluster(), h.version(), "link", "00"),
-      h.withProofs("00", "00 11"),
-      h.withProofs(null, null),
-    };
-    assertEquals("link", h.channel());
-    for (Hello one : forged) {
-      assertTrue(n2.refuse(one, LOOPBACK).orElseThrow().unauthenticated(), one.toString());
-    }
+    Map<String, String> forged =
+        Map.of(
+            Handshake.NODE, "n3",
+            Handshake.URL, "http://x",
+            Handshake.INCARNATION, "beef",
+            Handshake.PEER, "n3",
+            Handshake.CLUSTER, "red",
+            Handshake.VERSION, "9" + hello.get(Handshake.VERSION),
+            Handshake.CHANNEL, "snapshot",
+            Handshake.NONCE, "00",
+            Handshake.PROOF, "00");
+    Hello withOthers = with(hello, Handshake.OTHER_PROOFS, "00 11");
+
+    assertEquals(Optional.empty(), n2.refuse(withOthers, LOOPBACK));
+    forged.forEach(
+        (header, value) ->
+            assertTrue(
+                n2.refuse(with(withOthers, header, value), LOOPBACK)
+                    .orElseThrow()
+                    .unauthenticated(),
+                header));
+    assertTrue(
+        n2.refuse(with(hello, Handshake.PROOF, null), LOOPBACK).orElseThrow().unauthenticated());
+  }
+
+  @Test
+  void the_proof_covers_the_claims_in_the_order_that_other_releases_expect() {
+    String signed =
+        String.join(
+            "\n",
+            "mq-link",
+            "dial",
+            "n1",
+            hello.get("Mq-Url"),
+            hello.get("Mq-Incarnation"),
+            "n2",
+            "blue",
+            hello.get("Mq-Protocol"),
+            "link",
+            hello.get("Mq-Nonce"),
+            "");
+
+    assertEquals(
+        HexFormat.of().formatHex(Digests.hmac("secret".getBytes(StandardCharsets.UTF_8), signed)),
+        hello.get("Mq-Proof"));
   }
 
   @Test
   void given_two_hellos_then_their_nonces_differ() {
-    assertNotEquals(hello.nonce(), n1.hello(N2, Channel.LINK).nonce());
+    assertNotEquals(hello.get(Handshake.NONCE), hello(n1, N2, Channel.LINK).get(Handshake.NONCE));
   }
 
   @Test
@@ -104,12 +117,11 @@ final class HandshakeTest {
 
     assertEquals(
         Optional.of(new Handshake.Refusal(false, "this is cluster blue, not red")),
-        n2.refuse(red.hello(N2, Channel.LINK), LOOPBACK));
+        n2.refuse(hello(red, N2, Channel.LINK), LOOPBACK));
   }
 
   @Test
   void given_another_version_then_the_reason_names_both_versions() {
-    Hello h = hello;
     String newer = "9.9.9 (formats 98 to 99)";
     assertEquals(
         Optional.of(
@@ -119,31 +131,14 @@ final class HandshakeTest {
                     + TwoNodes.FORMATS.version()
                     + " and n1 runs 9.9.9 (formats 98 to 99), which do not work together; run the"
                     + " newer version on both")),
-        n2.refuse(
-            with(h, h.node(), h.url(), h.incarnation(), h.peer(), h.cluster(), newer, "link", "00"),
-            LOOPBACK));
+        n2.refuse(with(hello, Handshake.VERSION, newer), LOOPBACK));
   }
 
   @Test
   void given_a_dialer_from_before_the_last_release_then_the_reason_says_how_to_upgrade() {
-    Hello h = hello;
     String old = "0.10.0 (format 12)";
 
-    String reason =
-        n2.refuse(
-                with(
-                    h,
-                    h.node(),
-                    h.url(),
-                    h.incarnation(),
-                    h.peer(),
-                    h.cluster(),
-                    old,
-                    "link",
-                    "00"),
-                LOOPBACK)
-            .orElseThrow()
-            .reason();
+    String reason = n2.refuse(with(hello, Handshake.VERSION, old), LOOPBACK).orElseThrow().reason();
 
     assertTrue(reason.contains("n1 runs " + old), reason);
     assertTrue(reason.endsWith("stop all nodes, then start them with the newer version"), reason);
@@ -151,7 +146,7 @@ final class HandshakeTest {
 
   @Test
   void given_a_cluster_at_an_old_format_then_only_a_server_of_the_last_release_accepts_the_hello() {
-    Formats announced = Formats.parse(hello.version()).orElseThrow();
+    Formats announced = Formats.parse(hello.get(Handshake.VERSION)).orElseThrow();
 
     assertTrue(new Formats(Formats.FIRST, Formats.OF_LAST_RELEASE).overlap(announced));
     assertFalse(new Formats(Formats.FIRST, Formats.OF_LAST_RELEASE - 1).overlap(announced));
@@ -161,36 +156,25 @@ final class HandshakeTest {
   void given_a_dialer_looking_for_another_node_then_the_reason_names_both_nodes() {
     assertEquals(
         Optional.of(new Handshake.Refusal(false, "this is n2, not n3")),
-        n2.refuse(n1.hello(new NodeId(3), Channel.LINK), LOOPBACK));
+        n2.refuse(hello(n1, new NodeId(3), Channel.LINK), LOOPBACK));
   }
 
   @Test
   void given_a_dialer_with_the_id_of_the_server_then_it_is_refused() {
     assertEquals(
         Optional.of(new Handshake.Refusal(false, "no peer of n2 is called n2")),
-        n2.refuse(of(N2, "blue", "secret").hello(N2, Channel.LINK), LOOPBACK));
+        n2.refuse(hello(of(N2, "blue", "secret"), N2, Channel.LINK), LOOPBACK));
   }
 
   @Test
   void given_an_unknown_connection_type_then_it_is_refused() {
     Handshake open1 = of(N1, "blue", null);
-    Hello h = open1.hello(N2, Channel.SNAPSHOT);
+    Hello h = hello(open1, N2, Channel.SNAPSHOT);
     Handshake open2 = of(N2, "blue", null);
 
     assertEquals(
         Optional.of(new Handshake.Refusal(false, "no connection is for gossip")),
-        open2.refuse(
-            with(
-                h,
-                h.node(),
-                h.url(),
-                h.incarnation(),
-                h.peer(),
-                h.cluster(),
-                h.version(),
-                "gossip",
-                h.nonce()),
-            LOOPBACK));
+        open2.refuse(with(h, Handshake.CHANNEL, "gossip"), LOOPBACK));
     assertEquals(Optional.empty(), open2.refuse(h, LOOPBACK));
   }
 
@@ -198,7 +182,7 @@ final class HandshakeTest {
   void given_no_secret_then_only_loopback_peers_are_accepted() {
     Handshake open1 = of(N1, "blue", null);
     Handshake open2 = of(N2, "blue", null);
-    Hello plain = open1.hello(N2, Channel.LINK);
+    Hello plain = hello(open1, N2, Channel.LINK);
 
     assertTrue(open2.refuse(plain, !LOOPBACK).orElseThrow().unauthenticated());
     assertEquals(Optional.empty(), open2.refuse(plain, LOOPBACK));
@@ -209,11 +193,11 @@ final class HandshakeTest {
   void given_an_invalid_url_or_incarnation_then_the_reason_names_it() {
     assertEquals(
         Optional.of(new Handshake.Refusal(false, "expected the address of the peer; got nowhere")),
-        n2.refuse(saying(N1, "nowhere", "c0ffee").hello(N2, Channel.LINK), LOOPBACK));
+        n2.refuse(hello(saying(N1, "nowhere", "c0ffee"), N2, Channel.LINK), LOOPBACK));
     assertEquals(
         Optional.of(
             new Handshake.Refusal(false, "a peer says which data directory it has; got mine")),
-        n2.refuse(saying(N1, "http://127.0.0.1:7", "mine").hello(N2, Channel.LINK), LOOPBACK));
+        n2.refuse(hello(saying(N1, "http://127.0.0.1:7", "mine"), N2, Channel.LINK), LOOPBACK));
   }
 
   @Test
@@ -221,13 +205,15 @@ final class HandshakeTest {
     MemberAddress moved = new MemberAddress("http://b:1", "http://b:2");
     Handshake n1 = moving(N1, "secret");
     Handshake n2 = of(N2, "blue", "secret");
-    Hello hello = n1.hello(N2, Channel.LINK);
-    String announcement = n1.announce(hello).orElseThrow();
+    Hello hello = hello(n1, N2, Channel.LINK);
+    String announcement = hello.get(Handshake.MOVED);
+    String forged = announcement.replace("//b:1", "//c:1");
+    Hello later = hello(n1, N2, Channel.LINK);
 
-    assertEquals(Optional.of(moved), n2.announced(hello, announcement));
-    assertEquals(Optional.empty(), n2.announced(hello, announcement.replace("//b:1", "//c:1")));
-    assertEquals(Optional.empty(), n2.announced(n1.hello(N2, Channel.LINK), announcement));
-    assertEquals(Optional.empty(), n2.announced(hello, null));
+    assertEquals(Optional.of(moved), n2.announced(hello));
+    assertEquals(Optional.empty(), n2.announced(with(hello, Handshake.MOVED, forged)));
+    assertEquals(Optional.empty(), n2.announced(with(later, Handshake.MOVED, announcement)));
+    assertEquals(Optional.empty(), n2.announced(with(hello, Handshake.MOVED, null)));
   }
 
   @ParameterizedTest
@@ -235,13 +221,13 @@ final class HandshakeTest {
   void nodes_that_share_one_of_their_secrets_link_and_learn_of_a_move(String dials, String serves) {
     Handshake dialer = moving(N1, dials);
     Handshake server = moving(N2, serves);
-    Hello hello = dialer.hello(N2, Channel.LINK);
+    Hello hello = hello(dialer, N2, Channel.LINK);
 
     assertEquals(Optional.empty(), server.refuse(hello, !LOOPBACK));
     assertEquals(
         Optional.of(server.confirmation(hello, "c")),
         dialer.confirm(hello, "c", server.answer(hello, "c")));
-    assertTrue(server.announced(hello, dialer.announce(hello).orElseThrow()).isPresent());
+    assertTrue(server.announced(hello).isPresent());
     assertTrue(moving(N2, "third fourth").refuse(hello, LOOPBACK).orElseThrow().unauthenticated());
   }
 
@@ -269,18 +255,12 @@ final class HandshakeTest {
             Optional::empty));
   }
 
-  private static Hello with(
-      Hello h,
-      String node,
-      String url,
-      String incarnation,
-      String peer,
-      String cluster,
-      String version,
-      String channel,
-      String nonce) {
-    return new Hello(
-        node, url, incarnation, peer, cluster, version, channel, nonce, h.proof(), null);
+  private static Hello hello(Handshake dialer, NodeId peer, Channel channel) {
+    return dialer.hello(peer, channel, Optional.empty())::get;
+  }
+
+  private static Hello with(Hello hello, String changed, String value) {
+    return header -> header.equals(changed) ? value : hello.get(header);
   }
 
   private static Handshake of(NodeId node, String cluster, String secret) {
