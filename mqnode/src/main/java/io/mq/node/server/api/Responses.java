@@ -1,6 +1,7 @@
 package io.mq.node.server.api;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.Receipt;
@@ -178,15 +179,20 @@ final class Responses {
       }
       out.writeStringField("receipt", text(receipt));
     }
-    byte[] body = message.body().bytes();
-    if (!message.body().isBinary()) {
-      out.writeFieldName("message");
-      out.writeUTF8String(body, 0, body.length);
-    } else {
-      out.writeBinaryField("messageBase64", body);
-    }
+    writeBody(out, message.body());
     writeOptions(out, message);
     out.writeEndObject();
+  }
+
+  /** Writes the field {@code message}, or {@code messageBase64} if the body is not UTF-8. */
+  static void writeBody(JsonGenerator out, Body body) throws IOException {
+    byte[] bytes = body.bytes();
+    if (body.isBinary()) {
+      out.writeBinaryField("messageBase64", bytes);
+    } else {
+      out.writeFieldName("message");
+      out.writeUTF8String(bytes, 0, bytes.length);
+    }
   }
 
   private static void writeOptions(JsonGenerator out, Delivered message) throws IOException {

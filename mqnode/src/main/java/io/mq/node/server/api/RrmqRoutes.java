@@ -100,19 +100,13 @@ record RrmqRoutes(ReplicaClient replica, int maxBodyBytes) implements Route.Api 
 
   private static HttpResponse taken(Result.Messages taken) {
     Body body = taken.messages().getFirst().body();
-    byte[] message = body.bytes();
     return Responses.withMessages(
-        message.length,
+        body.size(),
         out -> {
           out.writeStartObject();
           out.writeBooleanField("success", true);
-          if (body.isBinary()) {
-            // Stored in an older format, which does not mark it. This response is its last copy.
-            out.writeBinaryField("messageBase64", message);
-          } else {
-            out.writeFieldName("message");
-            out.writeString(new Utf8Reader(message), -1);
-          }
+          // A binary one was stored in an older format, without a mark. This is its last copy.
+          Responses.writeBody(out, body);
           out.writeEndObject();
         });
   }

@@ -3,7 +3,6 @@ package io.mq.node.server.sqs;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.DeadLetters;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
-import io.mq.node.queue.command.TopicSettings.Limits;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonLimits;
@@ -82,21 +81,15 @@ final class QueueAttributes {
     boolean isFifo = Queue.isFifo(name);
     TreeMap<String, String> texts = new TreeMap<>();
     texts.put(ID, Long.toHexString(id));
-    return new TopicSettings(
-        0,
-        NUMBERS.get(RETENTION).defaultValue() * MILLIS,
-        NUMBERS.get(VISIBILITY).defaultValue() * MILLIS,
-        Optional.empty(),
-        Limits.NONE,
-        isFifo,
+    return TopicSettings.DEFAULT
+        .with("timeToLiveMillis", NUMBERS.get(RETENTION).defaultValue() * MILLIS)
+        .with("leaseMillis", NUMBERS.get(VISIBILITY).defaultValue() * MILLIS)
+        .with("ordered", isFifo)
         // Standard queues have ids, too: they make repeated requests take effect once.
-        Deduplication.BY_ID,
-        !isFifo,
-        Optional.empty(),
-        false,
-        !isFifo,
-        0,
-        texts);
+        .with("deduplication", Deduplication.BY_ID)
+        .with("acceptsExpired", !isFifo)
+        .with("deadLettersKeepAge", !isFifo)
+        .withAttributes(texts);
   }
 
   /** Returns the settings with some attributes changed; empty values reset them. */

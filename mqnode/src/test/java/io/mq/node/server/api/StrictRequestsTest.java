@@ -75,7 +75,7 @@ final class StrictRequestsTest {
           DELETE | a/messages | {'receipts':['1-1']} | takes no body
           POST | a/messages/take?leaseMillis=500 | `` | unknown parameter leaseMillis
           POST | a/messages/take?max=1&max=2 | `` | max is repeated
-          POST | a/messages/lease?lease_ms=500 | `` | did you mean leaseMillis?
+          POST | a/messages/lease?lease_ms=500 | `` | expected one of max, leaseMillis,
           POST | a/messages/lease?perGroup=1 | `` | perGroup requires aheadBytes
           POST | a/messages/lease | {'max':3} | belong in the query string
           POST | a/messages/redrive?to=%E9 | `` | percent-encoding
