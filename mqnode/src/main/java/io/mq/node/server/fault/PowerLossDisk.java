@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * A disk that can simulate a power failure. {@link #dropUnsynced} undoes every write since the last
@@ -68,13 +67,11 @@ public final class PowerLossDisk extends ForwardingDisk {
   @Override
   public DiskFile create(String name) throws IOException {
     synchronized (changes) {
-      if (!powerLost) {
-        DiskFile file = disk.create(name);
-        changes.add(new Change.Created(name));
-        return opened(name, file);
-      }
+      blockIfPowerLost(changes);
+      DiskFile file = disk.create(name);
+      changes.add(new Change.Created(name));
+      return opened(name, file);
     }
-    throw blockForever();
   }
 
   @Override
@@ -95,38 +92,32 @@ public final class PowerLossDisk extends ForwardingDisk {
   @Override
   public void rename(String from, String to) throws IOException {
     synchronized (changes) {
-      if (!powerLost) {
-        // Does not restore the replaced file: keeping a copy would cost too much.
-        boolean replaces = disk.list().contains(to);
-        disk.rename(from, to);
-        if (replaces) {
-          dropChangesOf(from);
-        } else {
-          changes.add(new Change.Renamed(from, to));
-        }
-        files.remove(to);
-        Unforced unforced = files.remove(from);
-        if (unforced != null) {
-          files.put(to, unforced);
-        }
-        return;
+      blockIfPowerLost(changes);
+      // Does not restore the replaced file: keeping a copy would cost too much.
+      boolean replaces = disk.list().contains(to);
+      disk.rename(from, to);
+      if (replaces) {
+        dropChangesOf(from);
+      } else {
+        changes.add(new Change.Renamed(from, to));
+      }
+      files.remove(to);
+      Unforced unforced = files.remove(from);
+      if (unforced != null) {
+        files.put(to, unforced);
       }
     }
-    throw blockForever();
   }
 
   /** A real disk may make a deletion durable at any time. This one always does so at once. */
   @Override
   public void delete(String name) throws IOException {
     synchronized (changes) {
-      if (!powerLost) {
-        disk.delete(name);
-        files.remove(name);
-        dropChangesOf(name);
-        return;
-      }
+      blockIfPowerLost(changes);
+      disk.delete(name);
+      files.remove(name);
+      dropChangesOf(name);
     }
-    throw blockForever();
   }
 
   /** Removes the pending changes that led to this name, back to the creation of the file. */
@@ -149,18 +140,22 @@ public final class PowerLossDisk extends ForwardingDisk {
   public void forceDirectory() throws IOException {
     disk.forceDirectory();
     synchronized (changes) {
-      if (!powerLost) {
-        changes.clear();
-        return;
-      }
+      blockIfPowerLost(changes);
+      changes.clear();
     }
-    throw blockForever();
   }
 
-  /** After a power failure no operation may complete or report a result. */
-  private static IllegalStateException blockForever() {
-    while (true) {
-      LockSupport.park();
+  /**
+   * After a power failure no operation may complete or report a result. The wait releases the
+   * caller's monitor, which {@link #dropUnsynced} needs.
+   */
+  private void blockIfPowerLost(Object monitor) {
+    while (powerLost) {
+      try {
+        monitor.wait();
+      } catch (InterruptedException e) {
+        // No interrupt brings the power back.
+      }
     }
   }
 
@@ -264,13 +259,10 @@ public final class PowerLossDisk extends ForwardingDisk {
     public void write(long position, List<ByteBuffer> buffers) throws IOException {
       long length = buffers.stream().mapToLong(ByteBuffer::remaining).sum();
       synchronized (unforced) {
-        if (!powerLost) {
-          unforced.willWrite(file, position, length);
-          file.write(position, buffers);
-          return;
-        }
+        blockIfPowerLost(unforced);
+        unforced.willWrite(file, position, length);
+        file.write(position, buffers);
       }
-      throw blockForever();
     }
 
     @Override
@@ -278,24 +270,18 @@ public final class PowerLossDisk extends ForwardingDisk {
       long size = file.size();
       file.force();
       synchronized (unforced) {
-        if (!powerLost) {
-          unforced.forced(size);
-          return;
-        }
+        blockIfPowerLost(unforced);
+        unforced.forced(size);
       }
-      throw blockForever();
     }
 
     @Override
     public void resize(long size) throws IOException {
       synchronized (unforced) {
-        if (!powerLost) {
-          unforced.willResize(file, size);
-          file.resize(size);
-          return;
-        }
+        blockIfPowerLost(unforced);
+        unforced.willResize(file, size);
+        file.resize(size);
       }
-      throw blockForever();
     }
 
     @Override
