@@ -1,6 +1,5 @@
 package io.mq.node.sim;
 
-import io.mq.node.sim.engine.Scheduler;
 import io.mq.node.sim.machine.Assembly;
 import io.mq.node.sim.plan.FaultKind;
 import io.mq.node.sim.plan.Intervention;
@@ -15,9 +14,6 @@ import java.util.function.Consumer;
 
 /** A run and all that determines it, as text for links and for the command line. */
 public record Run(SimOptions options, Optional<BrokenRule> broken) {
-
-  /** The command line takes durations in ticks. */
-  private static final long TICK_NANOS = 10 * Scheduler.MILLIS;
 
   private static final long DEFAULT_TICKS = 6_000;
 
@@ -49,7 +45,7 @@ public record Run(SimOptions options, Optional<BrokenRule> broken) {
         default -> {} // The page keeps its own settings in the same link.
       }
     }
-    SimOptions options = SimOptions.draw(seed, profile, nodes, ticks * TICK_NANOS);
+    SimOptions options = SimOptions.draw(seed, profile, nodes, ticks * SimOptions.TICK_NANOS);
     for (FaultKind kind : without) {
       options = options.without(kind);
     }
@@ -122,7 +118,7 @@ public record Run(SimOptions options, Optional<BrokenRule> broken) {
     parts.add("seed" + equals + options.seed());
     parts.add("profile" + equals + options.profile().describe());
     parts.add("nodes" + equals + options.nodes());
-    parts.add("ticks" + equals + options.durationNanos() / TICK_NANOS);
+    parts.add("ticks" + equals + options.durationNanos() / SimOptions.TICK_NANOS);
     SimOptions drawn =
         SimOptions.draw(
             options.seed(), options.profile(), options.nodes(), options.durationNanos());

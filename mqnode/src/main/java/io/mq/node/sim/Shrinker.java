@@ -16,9 +16,6 @@ public record Shrinker(Function<SimOptions, Simulation.Result> run) {
 
   private static final long SHORTEST_NANOS = Scheduler.SECONDS;
 
-  /** The command line takes durations in ticks. */
-  private static final long TICK_NANOS = 10 * Scheduler.MILLIS;
-
   /** Returns the simplest run found that violates the same invariant. */
   public Simulation.Result shrink(Simulation.Result failed) {
     String invariant = failed.violation().orElseThrow().invariant();
@@ -44,7 +41,7 @@ public record Shrinker(Function<SimOptions, Simulation.Result> run) {
   }
 
   private static long wholeTicks(long nanos) {
-    return (nanos / TICK_NANOS + 1) * TICK_NANOS;
+    return (nanos / SimOptions.TICK_NANOS + 1) * SimOptions.TICK_NANOS;
   }
 
   private Optional<Simulation.Result> attempt(SimOptions options, String invariant) {

@@ -36,7 +36,6 @@ public final class Clients {
   private final QueueClient.History history = new QueueClient.History();
   private final SortedSet<String> knownTopics = new TreeSet<>();
   private final List<SimClient> clients = new ArrayList<>();
-  private final List<QueueClient.Work> works = new ArrayList<>();
   private final FeatureClients features;
   private int requestsUnderWay;
 
@@ -54,7 +53,6 @@ public final class Clients {
     for (int i = 0; i < sessions + load.plainClients(); i++) {
       String name = "c" + (i + 1);
       QueueClient.Work work = new QueueClient.Work(name, load, sim.seeds.of("work " + name));
-      works.add(work);
       boolean session = i < sessions;
       clients.add(
           new QueueClient(this, name, session, work, load.thinkNanos(), history, knownTopics));
@@ -81,9 +79,7 @@ public final class Clients {
 
   /** Lets each client finish its current request, without faults, and start no other. */
   public void stop() {
-    works.forEach(QueueClient.Work::stop);
-    features.stop();
-    clients.forEach(SimClient::heal);
+    clients.forEach(SimClient::stop);
   }
 
   /** Returns true once all clients have stopped. */

@@ -139,11 +139,6 @@ final class FeatureClients {
     return new LeaseClient(all, name, true, plan, DRAIN_THINK_NANOS, history, knownTopics);
   }
 
-  /** Lets each client finish its current request and start no other. */
-  void stop() {
-    clients.forEach(LeaseClient::stop);
-  }
-
   /** Takes the remaining messages and checks the history. */
   void drainAndCheck() {
     drains.forEach(Runnable::run);

@@ -127,7 +127,6 @@ public final class LeaseClient extends SimClient {
   private Request request;
   private int call;
   private boolean topicWasKnown;
-  private boolean stopped;
 
   LeaseClient(
       Clients all,
@@ -145,13 +144,9 @@ public final class LeaseClient extends SimClient {
 
   @Override
   Optional<Request> plan() {
-    Optional<Request> next = stopped ? Optional.empty() : plan.next(nowNanos());
+    Optional<Request> next = plan.next(nowNanos());
     next.ifPresent(planned -> request = planned);
     return next;
-  }
-
-  void stop() {
-    stopped = true;
   }
 
   private String topic() {

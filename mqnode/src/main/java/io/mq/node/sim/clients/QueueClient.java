@@ -33,23 +33,18 @@ public final class QueueClient extends SimClient {
    */
   public record Step(Operation.Kind kind, String topic, String value, boolean peeks) {}
 
-  /** Random creates, puts and gets, until stopped. */
+  /** Random creates, puts and gets. */
   static final class Work implements Plan {
 
     private final String client;
     private final SimOptions.Load load;
     private final RandomGenerator random;
     private int values;
-    private boolean stopped;
 
     Work(String client, SimOptions.Load load, RandomGenerator random) {
       this.client = client;
       this.load = load;
       this.random = random;
-    }
-
-    void stop() {
-      stopped = true;
     }
 
     /** A single client puts letters, which are easy to follow. */
@@ -63,9 +58,6 @@ public final class QueueClient extends SimClient {
 
     @Override
     public Optional<Step> next(Optional<Operation> last) {
-      if (stopped) {
-        return Optional.empty();
-      }
       String topic = "t" + random.nextInt(load.topics());
       boolean create = last.isEmpty() || random.nextInt(50) == 0;
       boolean put = random.nextDouble() < load.puts();

@@ -60,6 +60,7 @@ abstract class SimClient {
 
   private long session;
   private long sequence;
+  private boolean isStopped;
   private boolean idle;
   private Optional<Request> request = Optional.empty();
   private Optional<Command> sessionCommand = Optional.empty();
@@ -128,6 +129,12 @@ abstract class SimClient {
     isFaulty = false;
   }
 
+  /** Lets the client finish its current request, without faults, and start no other. */
+  final void stop() {
+    heal();
+    isStopped = true;
+  }
+
   /** Sets the node that gets the next request. */
   final void ask(Optional<NodeId> node) {
     hint = node;
@@ -150,7 +157,7 @@ abstract class SimClient {
 
   private void next() {
     sim.scheduler.cause(0);
-    if (request.isEmpty()) {
+    if (request.isEmpty() && !isStopped) {
       request = plan();
     }
     if (request.isEmpty() && session == 0) {

@@ -19,7 +19,7 @@ import io.mq.shared.check.raft.StateMachineSafety;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,16 +34,13 @@ import java.util.function.Supplier;
  */
 public final class Invariants {
 
-  /** The entries of one term, as a hash of the log up to each index. */
-  private static final class TermLog {
-    private final long firstIndex;
-    private long[] hashes = new long[16];
-    private int size;
-
-    TermLog(long firstIndex) {
-      this.firstIndex = firstIndex;
-    }
-  }
+  /**
+   * A committed entry.
+   *
+   * @param hash of the log up to it
+   * @param term in which it was committed
+   */
+  private record Committed(long hash, long term, long timeMillis) {}
 
   /** An event is a step of the core, and another one for a batch of client commands. */
   private static final int MAX_PAGES_AT_ONCE = 2;
@@ -53,15 +50,18 @@ public final class Invariants {
   private final long quotaBytes;
   private final ElectionSafety leaders = new ElectionSafety();
   private final StateMachineSafety states = new StateMachineSafety(RaftRule.STATE_MACHINE_SAFETY);
-  private final Map<Long, TermLog> termLogs = new TreeMap<>();
+
+  /** For each term, the hash of the log up to each of its entries, by index. */
+  private final Map<Term, TreeMap<Long, Long>> termLogs = new TreeMap<>();
+
   private final MessageInvariants messages;
   private final MembershipInvariants membership;
-  private long[] committedHashes = new long[1024];
-  private long[] committedTerms = new long[1024];
-  private long[] committedTimes = new long[1024];
+
+  /** By index, from the empty log on. */
+  private final List<Committed> history = new ArrayList<>(List.of(new Committed(0, 0, 0)));
+
   private boolean isLenient;
   private long committed;
-  private long committedLogMillis;
   private long newestLogMillis;
   private final long[] seenTerm;
   private final long[] seenCommit;
@@ -97,12 +97,12 @@ public final class Invariants {
         index <= committed,
         "snapshots cover only committed entries",
         () -> index + " is not committed");
-    return committedHashes[(int) index];
+    return history.get((int) index).hash();
   }
 
   /** Returns the log time of the newest committed entry. */
   public long committedLogMillis() {
-    return committedLogMillis;
+    return history.getLast().timeMillis();
   }
 
   /** Returns the latest log time of any node. */
@@ -124,9 +124,9 @@ public final class Invariants {
     int index = (int) snapshot.index().value();
     long hash = committedHash(index);
     check(
-        snapshot.timeMillis() == committedTimes[index],
+        snapshot.timeMillis() == history.get(index).timeMillis(),
         "snapshots record the log time (lesson 32)",
-        () -> node.id() + " has " + snapshot + "; log time was " + committedTimes[index]);
+        () -> node.id() + " has " + snapshot + "; log time was " + history.get(index).timeMillis());
     LogMirror durable = node.contents().log().inLineWith(snapshot, hash);
     if (!found.equalTo(durable)) {
       LogMirror written = node.contents().log().copy();
@@ -191,17 +191,12 @@ public final class Invariants {
     for (Entry entry : write.entries()) {
       long index = entry.index().value();
       long hash = log.hashAt(index);
-      TermLog known = termLogs.computeIfAbsent(entry.term().value(), _ -> new TermLog(index));
-      int at = (int) (index - known.firstIndex);
-      if (at == known.size) {
-        if (at == known.hashes.length) {
-          known.hashes = Arrays.copyOf(known.hashes, 2 * at);
-        }
-        known.hashes[at] = hash;
-        known.size++;
+      TreeMap<Long, Long> known = termLogs.computeIfAbsent(entry.term(), _ -> new TreeMap<>());
+      if (known.isEmpty() || index == known.lastKey() + 1) {
+        known.put(index, hash);
       }
       check(
-          at >= 0 && at < known.size && known.hashes[at] == hash,
+          known.containsKey(index) && known.get(index) == hash,
           "logs with the same entry are equal up to it",
           () -> node.id() + " has a different entry " + entry.describe());
       if (entry.kind() == Entry.Kind.CONFIGURATION) {
@@ -295,14 +290,14 @@ public final class Invariants {
       messages.elected(node, term);
     }
     long index = committed;
-    while (index > 0 && committedTerms[(int) index] >= term) {
+    while (index > 0 && history.get((int) index).term() >= term) {
       index--;
     }
     long complete = index;
     check(
         complete == 0
             || (node.written().covers(complete)
-                && node.written().hashAt(complete) == committedHashes[(int) complete]),
+                && node.written().hashAt(complete) == history.get((int) complete).hash()),
         "a leader has all committed entries",
         () -> node.id() + " leads term " + term + " and lacks " + complete);
   }
@@ -315,25 +310,17 @@ public final class Invariants {
         commit > before, "the commit index does not decrease", () -> node.id() + " from " + before);
     check(
         log.covers(commit), "only existing entries are committed", () -> node.id() + " " + commit);
-    while ((int) commit >= committedHashes.length) {
-      committedHashes = Arrays.copyOf(committedHashes, 2 * committedHashes.length);
-      committedTerms = Arrays.copyOf(committedTerms, 2 * committedTerms.length);
-      committedTimes = Arrays.copyOf(committedTimes, 2 * committedTimes.length);
-    }
     if (commit > committed) {
       onMajority(node, commit);
       for (long index = committed + 1; index <= commit; index++) {
-        committedHashes[(int) index] = log.hashAt(index);
-        committedTerms[(int) index] = term;
-        committedTimes[(int) index] = log.timeMillisAt(index);
+        history.add(new Committed(log.hashAt(index), term, log.timeMillisAt(index)));
       }
       membership.committed(log, committed + 1, commit);
       counters.committedEntries += commit - committed;
       committed = commit;
-      committedLogMillis = log.timeMillisAt(commit);
     }
     check(
-        committedHashes[(int) commit] == log.hashAt(commit),
+        history.get((int) commit).hash() == log.hashAt(commit),
         "all nodes commit the same entries",
         () -> node.id() + " commits a different entry at " + commit);
     check(

@@ -3,16 +3,15 @@ package io.mq.node.sim.cluster;
 import static io.mq.node.sim.engine.InvariantViolation.check;
 
 import io.mq.node.raft.Configuration;
-import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Message;
 import io.mq.node.replica.codec.MessageCodec;
 import io.mq.node.sim.engine.InvariantViolation;
+import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -21,16 +20,6 @@ import java.util.TreeSet;
 
 /** Checks that messages are true when they are sent. */
 final class MessageInvariants {
-
-  private static final byte VOTE_REPLY = typeOf(new Message.VoteReply(Term.ZERO, true));
-  private static final byte APPEND_REQUEST =
-      typeOf(
-          new Message.AppendRequest(
-              Term.ZERO, LogIndex.ZERO, Term.ZERO, List.of(), LogIndex.ZERO, 0, 0));
-  private static final byte APPEND_ACCEPTED =
-      typeOf(new Message.AppendAccepted(Term.ZERO, LogIndex.ZERO, 0));
-  private static final byte APPEND_REJECTED =
-      typeOf(new Message.AppendRejected(Term.ZERO, LogIndex.ZERO, LogIndex.ZERO, Term.ZERO, 0));
 
   /** Allowance for message headers and for a single entry above the limit. */
   private static final int MAX_ENVELOPE_BYTES = 1 << 10;
@@ -50,17 +39,13 @@ final class MessageInvariants {
     this.nodeCount = nodeCount;
   }
 
-  private static byte typeOf(Message message) {
-    return Frame.typeAt(MessageCodec.encode(message), 0);
-  }
-
   void sending(SimNode node, NodeId to, ByteBuffer bytes) {
-    byte type = Frame.typeAt(bytes, 0);
+    MessageType type = MessageCodec.typeOf(bytes).orElse(null);
     isBounded(node, bytes);
-    if (type == APPEND_REQUEST) {
+    if (MessageType.APPEND.equals(type)) {
       long[] told = roundsOf(MessageCodec.termOf(bytes));
       told[to.number()] = Math.max(told[to.number()], MessageCodec.roundOf(bytes));
-    } else if (type == VOTE_REPLY || type == APPEND_ACCEPTED || type == APPEND_REJECTED) {
+    } else if (MessageType.VOTE_REPLY.equals(type) || MessageType.APPEND_REPLY.equals(type)) {
       answering(node, to, decode(bytes));
     }
   }

@@ -48,7 +48,6 @@ import picocli.CommandLine.TypeConversionException;
 public final class SimulateCommand implements Callable<Integer> {
 
   private static final int VIOLATION = 4;
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The seeds from {@code first} to {@code last}, both included. */
@@ -272,7 +271,7 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private SimOptions options(long number) {
-    SimOptions options = SimOptions.draw(number, profile, nodes, ticks * TICK_NANOS);
+    SimOptions options = SimOptions.draw(number, profile, nodes, ticks * SimOptions.TICK_NANOS);
     for (FaultKind kind : without) {
       options = options.without(kind);
     }

@@ -14,6 +14,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
 
 /** Injects the faults of a run at random times, each kind with its own generator. */
@@ -121,7 +122,7 @@ public final class FaultInjector {
           case MEMBER_CHANGE -> operator.changeMembers(random);
           case UPGRADE -> upgrade(victim);
           case PARTITION -> partition(random, nanos);
-          case ONE_WAY_CUT -> cutSome(random, nanos);
+          case ONE_WAY_CUT -> cut((_, _) -> random.nextInt(3) == 0, nanos);
           case LINK_RESET -> reset(victim, random);
           case KILL -> crash(victim, false);
           case POWER_LOSS -> crash(victim, true);
@@ -207,35 +208,25 @@ public final class FaultInjector {
   }
 
   private boolean partition(RandomGenerator random, long nanos) {
-    List<NodeId[]> pairs = new ArrayList<>();
     int sides = 1 + random.nextInt((1 << sim.nodes.size()) - 2);
+    return cut(
+        (from, to) -> ((sides >> (from.number() - 1)) & 1) != ((sides >> (to.number() - 1)) & 1),
+        nanos);
+  }
+
+  /** Cuts the chosen directions for a while. Returns false if there are none. */
+  private boolean cut(BiPredicate<NodeId, NodeId> isChosen, long nanos) {
+    List<Runnable> mends = new ArrayList<>();
     for (NodeId from : sim.ids) {
       for (NodeId to : sim.ids) {
-        if (((sides >> (from.number() - 1)) & 1) != ((sides >> (to.number() - 1)) & 1)) {
-          pairs.add(new NodeId[] {from, to});
+        if (!from.equals(to) && isChosen.test(from, to)) {
+          sim.links.cut(from, to);
+          mends.add(() -> sim.links.mend(from, to));
         }
       }
     }
-    cut(pairs, nanos);
-    return true;
-  }
-
-  private boolean cutSome(RandomGenerator random, long nanos) {
-    List<NodeId[]> pairs = new ArrayList<>();
-    for (NodeId from : sim.ids) {
-      for (NodeId to : sim.ids) {
-        if (!from.equals(to) && random.nextInt(3) == 0) {
-          pairs.add(new NodeId[] {from, to});
-        }
-      }
-    }
-    cut(pairs, nanos);
-    return !pairs.isEmpty();
-  }
-
-  private void cut(List<NodeId[]> pairs, long nanos) {
-    pairs.forEach(pair -> sim.links.cut(pair[0], pair[1]));
-    end(nanos, () -> pairs.forEach(pair -> sim.links.mend(pair[0], pair[1])));
+    end(nanos, () -> mends.forEach(Runnable::run));
+    return !mends.isEmpty();
   }
 
   /** Ends a fault of the network later. */

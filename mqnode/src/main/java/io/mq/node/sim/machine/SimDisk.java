@@ -8,7 +8,6 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -91,7 +90,7 @@ public final class SimDisk implements Disk {
     copy.wasHarmed = wasHarmed;
     names.forEach(
         (name, content) -> {
-          Content same = new Content(MAX_VERSIONS);
+          Content same = new Content();
           same.write(0, List.of(content.visible()));
           same.force();
           copy.names.put(name, same);
@@ -119,10 +118,6 @@ public final class SimDisk implements Disk {
 
   public void failForces(boolean fails) {
     failsForces = fails;
-  }
-
-  boolean failsForces() {
-    return failsForces;
   }
 
   public void fill(boolean full) {
@@ -217,7 +212,7 @@ public final class SimDisk implements Disk {
    *
    * @throws PowerLost if a power loss was planned for it
    */
-  void operation() throws PowerLost {
+  private void operation() throws PowerLost {
     if (operationsUntilPowerLoss >= 0 && operationsUntilPowerLoss-- == 0) {
       throw new PowerLost();
     }
@@ -234,14 +229,14 @@ public final class SimDisk implements Disk {
     if (names.containsKey(name)) {
       throw new FileAlreadyExistsException(name);
     }
-    Content content = new Content(MAX_VERSIONS);
+    Content content = new Content();
     change(new DirectoryChange("", name, content));
-    return new OpenFile(this, content);
+    return new OpenFile(content);
   }
 
   @Override
   public DiskFile open(String name) throws IOException {
-    return new OpenFile(this, existing(name));
+    return new OpenFile(existing(name));
   }
 
   @Override
@@ -262,11 +257,8 @@ public final class SimDisk implements Disk {
     if (failsForces) {
       throw new IOException("Input/output error");
     }
-    Iterator<DirectoryChange> changes = unforced.iterator();
-    while (changes.hasNext()) {
-      changes.next().applyTo(durableNames);
-      changes.remove();
-    }
+    unforced.forEach(change -> change.applyTo(durableNames));
+    unforced.clear();
   }
 
   @Override
@@ -306,7 +298,6 @@ public final class SimDisk implements Disk {
   private static final class Content {
     int openCount;
 
-    private final int maxVersions;
     private byte[] bytes = new byte[0];
     private int size;
     private int durableSize;
@@ -320,16 +311,12 @@ public final class SimDisk implements Disk {
     /** Durable versions of sectors whose force failed. Later forces ignore these sectors. */
     private final Map<Integer, byte[]> abandoned = new TreeMap<>();
 
-    Content(int maxVersions) {
-      this.maxVersions = maxVersions;
-    }
-
     ByteBuffer visible() {
       return ByteBuffer.wrap(bytes, 0, size).slice().asReadOnlyBuffer();
     }
 
     Content forcedPart() {
-      Content part = new Content(maxVersions);
+      Content part = new Content();
       part.bytes = bytes.clone();
       part.size = durableSize;
       unforced.forEach((sector, versions) -> part.restore(sector, versions.getFirst()));
@@ -384,7 +371,7 @@ public final class SimDisk implements Disk {
         versions = new ArrayList<>(2);
         versions.add(durable == null ? sectorBytes(sector) : durable);
         unforced.put(sector, versions);
-      } else if (versions.size() < maxVersions) {
+      } else if (versions.size() < MAX_VERSIONS) {
         versions.add(sectorBytes(sector));
       }
     }
@@ -451,13 +438,10 @@ public final class SimDisk implements Disk {
     }
   }
 
-  private static final class OpenFile implements DiskFile {
-
-    private final SimDisk disk;
+  private final class OpenFile implements DiskFile {
     private final Content content;
 
-    OpenFile(SimDisk disk, Content content) {
-      this.disk = disk;
+    OpenFile(Content content) {
       this.content = content;
       content.openCount++;
     }
@@ -477,13 +461,13 @@ public final class SimDisk implements Disk {
     @Override
     public void write(long position, List<ByteBuffer> buffers) throws IOException {
       content.write(Math.toIntExact(position), buffers);
-      disk.operation();
+      operation();
     }
 
     @Override
     public void force() throws IOException {
-      disk.operation();
-      if (disk.failsForces()) {
+      operation();
+      if (failsForces) {
         content.failForce();
         throw new IOException("Input/output error");
       }
@@ -493,7 +477,7 @@ public final class SimDisk implements Disk {
     @Override
     public void resize(long size) throws IOException {
       content.resize(Math.toIntExact(size));
-      disk.operation();
+      operation();
     }
 
     @Override

@@ -28,6 +28,9 @@ public record SimOptions(
     long meanFaultNanos,
     List<Intervention> with) {
 
+  /** The command line takes durations in ticks. */
+  public static final long TICK_NANOS = 10 * Scheduler.MILLIS;
+
   private static final Network DEMO_NETWORK =
       new Network(350 * Scheduler.MICROS, 400 * Scheduler.MICROS, 0, 0, 0);
 
