@@ -146,7 +146,8 @@ abstract class SimClient {
 
   private long pause() {
     boolean inHerds = sim.options.load().inHerds() || all.sharedRequests.isUsed();
-    if (inHerds && random.nextInt(4) != 0) {
+    // A person does not pause, and so joins no herd.
+    if (inHerds && thinkNanos > 0 && random.nextInt(4) != 0) {
       // All clients send at the same moments, half as often as otherwise.
       long period = 2 * thinkNanos;
       long untilNext = period - nowNanos() % period;

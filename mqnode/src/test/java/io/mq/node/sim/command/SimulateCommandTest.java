@@ -66,6 +66,13 @@ class SimulateCommandTest {
   }
 
   @Test
+  void a_put_by_hand_works_in_runs_whose_clients_send_in_herds() {
+    int code = run("--seeds", "1..8", "--ticks", "200", "--profile", "calm", "--with", "1s put x");
+
+    assertEquals(0, code, err.toString());
+  }
+
+  @Test
   void only_links_between_nodes_can_be_cut() {
     assertEquals(2, run("--seed", "1", "--with", "1s cut n1>you1"));
     assertTrue(err.toString().contains("expected 'cut n1>n2'"), err.toString());
