@@ -1,6 +1,7 @@
 package io.mq.ctl.cli;
 
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Commands;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ErrorHandler;
@@ -108,6 +109,9 @@ public final class CommandTree implements Commands {
   private final Context context;
   private final Map<String, CommandLine> built = new HashMap<>();
   private boolean ranInvalidScript;
+
+  /** Whether an exit code of 2 from the last command would be no sign of a mistake in it. */
+  private boolean isExcused;
 
   public CommandTree(Context context) {
     this.context = context;
@@ -231,8 +235,8 @@ public final class CommandTree implements Commands {
   }
 
   @Override
-  public boolean ranInvalidScript() {
-    return ranInvalidScript;
+  public boolean wasMistaken(int exitCode) {
+    return ranInvalidScript || (exitCode == ExitCode.USAGE.status() && !isExcused);
   }
 
   private List<String> usualForm(List<String> words) {
@@ -260,6 +264,7 @@ public final class CommandTree implements Commands {
   public int run(List<String> words, PrintWriter out, PrintWriter err) {
     List<String> line = usualForm(words);
     ranInvalidScript = false;
+    isExcused = false;
     if (!context.enterCommand()) {
       err.println(
           "mqctl: commands are nested more than "
@@ -269,7 +274,9 @@ public final class CommandTree implements Commands {
       return ExitCode.USAGE.status();
     }
     try {
-      CommandLine root = built.computeIfAbsent(branch(line), this::build);
+      String branch = branch(line);
+      isExcused = branch.equals("exec"); // Unless it throws, its exit code is that of its program.
+      CommandLine root = built.computeIfAbsent(branch, this::build);
       root.setOut(out);
       root.setErr(err);
       boolean colored = context.style(out, line.contains("--no-color")).colored();
@@ -286,11 +293,21 @@ public final class CommandTree implements Commands {
   public Optional<CommandRunner> forBackground() {
     return Optional.of(
         new CommandRunner() {
+          private volatile boolean wasMistaken;
+
           @Override
           public int run(List<String> words, PrintWriter out, PrintWriter err) {
             try (Context copy = context.copy()) {
-              return new CommandTree(copy).run(words, out, err);
+              CommandTree tree = new CommandTree(copy);
+              int exitCode = tree.run(words, out, err);
+              wasMistaken = tree.wasMistaken(exitCode);
+              return exitCode;
             }
+          }
+
+          @Override
+          public boolean wasMistaken(int exitCode) {
+            return wasMistaken;
           }
 
           @Override
@@ -300,7 +317,7 @@ public final class CommandTree implements Commands {
 
           @Override
           public Optional<CommandRunner> forBackground() {
-            return Optional.of(this);
+            return CommandTree.this.forBackground();
           }
         });
   }
@@ -346,6 +363,8 @@ public final class CommandTree implements Commands {
               thrown instanceof ScriptException e
                   && !e.isUnmet()
                   && !Thread.currentThread().isInterrupted();
+          // A line can be right although no cluster exists. Behind expect fail, it gets a warning.
+          isExcused = command.getCommand() instanceof BaseCommand failed && failed.lacksCluster();
           return errors.handleExecutionException(thrown, command, parsed);
         });
     root.setParameterExceptionHandler(errors);

@@ -108,6 +108,40 @@ class RunCommandTest extends CommandLineFixture {
   }
 
   @Test
+  void a_wrong_argument_is_not_the_failure_that_a_line_expects() throws Exception {
+    Files.writeString(
+        Files.createDirectories(temporary.resolve("mqctl/clusters/demo")).resolve("cluster.json"),
+        """
+        {"version":1,"name":"demo","clusterId":"c","secret":"s","adminToken":"t","jvmOptions":[],
+         "nodes":[{"node":"n1","ip":"127.0.0.1","port":1,"internalPort":2}]}
+        """);
+    Files.writeString(temporary.resolve("node.mq"), "select n9");
+    Files.writeString(temporary.resolve("typo.mq"), "staus");
+    for (String line :
+        List.of(
+            "expect fail select n9",
+            "expect fail select n1 --cluster other",
+            "expect fail exec n9 -- true",
+            "expect fail run {here}/missing.mq",
+            "expect fail run {here}/node.mq",
+            "expect fail run {here}/typo.mq",
+            "expect exit 1 run {here}/typo.mq",
+            "expect fail expect n9 select n9",
+            "expect fail let node select n9",
+            "within 1h expect fail repeat 2 select n9",
+            "background expect fail select n9",
+            "background select n9\nexpect fail wait background")) {
+      assertEquals(1, mqctl("-q", "run", script(line).toString()), line);
+    }
+    assertEquals(1, mqctl("-q", "run", script("expect fail select n9").toString()));
+    assertTrue(err.toString().contains("write expect exit 2"), err.toString());
+    assertTrue(err.toString().contains("there is no node n9, only n1."), err.toString());
+
+    Path onPurpose = script("expect exit 2 select n9", "expect fail expect n2 select n1");
+    assertEquals(0, mqctl("-q", "run", onPurpose.toString()), err.toString());
+  }
+
+  @Test
   void keywords_nest_behind_expect_and_let() throws Exception {
     Path story =
         script(
@@ -130,13 +164,11 @@ class RunCommandTest extends CommandLineFixture {
   @Test
   void a_line_that_may_prove_nothing_passes_with_one_warning_that_no_keyword_hides()
       throws Exception {
-    Files.writeString(temporary.resolve("typo.mq"), "staus");
     Map<String, String> warnings =
         Map.of(
             "repeat 3 let copy echo {olld}", "so it stays as text; did you mean {old}?",
             "background say {other}", "{other} is not a variable",
             "within 1h expect fail get t", "refused as invalid",
-            "expect fail run {here}/typo.mq", "has an invalid line",
             "expect contains '' version", "which any output contains",
             "repeat 0 expect no version", "runs nothing");
     for (Map.Entry<String, String> each : warnings.entrySet()) {

@@ -48,6 +48,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   private Printer printer;
   private Style style;
   private boolean hasConfirmedFaults;
+  private boolean needsDefaultCluster;
 
   /** Those of the cluster that the command has opened. All its errors and notes use them. */
   private NodeNames nodeNames = NO_NAMES;
@@ -64,6 +65,7 @@ public abstract class BaseCommand implements Callable<Integer> {
     printer = null;
     style = null;
     hasConfirmedFaults = false;
+    needsDefaultCluster = false;
     nodeNames = NO_NAMES;
     opened = Optional.empty();
     boolean outerConsent = context().consents();
@@ -385,6 +387,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   /** Returns the cluster that the command applies to. */
   public Cluster cluster() {
     if (clusterName().isEmpty()) {
+      needsDefaultCluster = true;
       forgetMissingCluster();
     }
     clusterName().ifPresent(this::rejectMistypedCluster);
@@ -399,6 +402,11 @@ public abstract class BaseCommand implements Callable<Integer> {
     opened = Optional.of(cluster.folder());
     nodeNames = Containers.names(cluster.folder());
     return cluster;
+  }
+
+  /** Returns whether this command needs a cluster, names none, and there is none at all. */
+  public final boolean lacksCluster() {
+    return needsDefaultCluster && context().clusters().home().folders().isEmpty();
   }
 
   /** The only cluster may be one that the user has forgotten, as when a clean-up runs twice. */

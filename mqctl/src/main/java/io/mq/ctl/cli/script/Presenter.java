@@ -84,6 +84,11 @@ final class Presenter implements CommandRunner, Script.Pause {
   }
 
   @Override
+  public boolean wasMistaken(int exitCode) {
+    return commands.wasMistaken(exitCode);
+  }
+
+  @Override
   public boolean isUnread(PrintWriter out) {
     return commands.isUnread(out);
   }

@@ -5,7 +5,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToIntFunction;
+import java.util.function.Consumer;
 
 /**
  * The background commands of a script. Their output is buffered until the script waits for them.
@@ -24,15 +24,15 @@ final class Background {
     /** Stays as it is if the thread dies of an unexpected exception. */
     private volatile ScriptException failure = new ScriptException("an internal error");
 
-    Task(String text, ToIntFunction<PrintWriter> command) {
+    Task(String text, Consumer<PrintWriter> command) {
       this.text = text;
       this.thread = Thread.ofPlatform().daemon().name("background").start(() -> run(command));
     }
 
-    private void run(ToIntFunction<PrintWriter> command) {
+    private void run(Consumer<PrintWriter> command) {
       try (PrintWriter out = new PrintWriter(output)) {
-        int exitCode = command.applyAsInt(out);
-        failure = exitCode == 0 ? null : ScriptException.unmet("exit code " + exitCode);
+        command.accept(out);
+        failure = null;
       } catch (ScriptException e) {
         failure = e;
       }
@@ -41,8 +41,8 @@ final class Background {
 
   private final List<Task> tasks = new ArrayList<>();
 
-  /** Starts a command, which prints to the given writer and returns its exit code. */
-  void start(String text, ToIntFunction<PrintWriter> command) {
+  /** Starts a command, which prints to the given writer and throws if it fails. */
+  void start(String text, Consumer<PrintWriter> command) {
     if (tasks.size() == MAX_COMMANDS) {
       throw new ScriptException(
           "too many background commands (maximum: " + MAX_COMMANDS + "); use wait background");

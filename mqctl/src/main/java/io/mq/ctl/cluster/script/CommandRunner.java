@@ -21,9 +21,12 @@ public interface CommandRunner {
     return Optional.empty();
   }
 
-  /** Returns whether the last command failed because it ran a script with an invalid line. */
-  default boolean ranInvalidScript() {
-    return false;
+  /**
+   * Returns whether the last command, which has failed with this exit code, was itself mistaken: it
+   * named an unknown node, for example, or ran a script that did.
+   */
+  default boolean wasMistaken(int exitCode) {
+    return exitCode == Result.INVALID;
   }
 
   /** Returns whether the reader of an output has ended, as {@code head} does. */

@@ -15,22 +15,6 @@ final class Expectation {
   private static final Set<String> WITH_PUBLIC_ERRORS =
       Set.of("put", "get", "peek", "topic", "select", "status");
 
-  /** These refuse a line only for its arguments, but may quote a log when they fail. */
-  private static final Set<String> WITH_PUBLIC_REFUSALS =
-      Set.of(
-          "kill",
-          "pause",
-          "resume",
-          "start",
-          "stop",
-          "restart",
-          "isolate",
-          "partition",
-          "elect",
-          "transfer-leader",
-          "wait",
-          "logs");
-
   private static final int UNDECIDED = 5;
 
   private final Variables variables;
@@ -58,6 +42,16 @@ final class Expectation {
   /** Returns whether the command may be invalid on purpose, as after {@code expect exit 2}. */
   boolean allowsMistake() {
     return kind.equals("exit") && !text.matches("[01345]");
+  }
+
+  /** Refuses the result of a command that is itself mistaken, if a failure is expected. */
+  void rejectMistake(Result result) {
+    if (kind.equals("fail") || kind.equals("exit")) {
+      throw new ScriptException(
+          "the command failed only for a mistake; correct it, or write expect exit 2 if it is"
+              + " invalid on purpose. It ended with "
+              + result.describe());
+    }
   }
 
   /**
@@ -112,11 +106,8 @@ final class Expectation {
   private Optional<String> publicError(Result result) {
     String name = Keywords.commandName(command);
     boolean isPublic =
-        !result.isFromKeyword()
-            && (WITH_PUBLIC_ERRORS.contains(name)
-                || (result.exitCode() == Result.INVALID && WITH_PUBLIC_REFUSALS.contains(name)))
-            && variables.arePublic(command);
-    return Optional.of(result.err().replaceFirst("^mqctl: ", "")).filter(_ -> isPublic);
+        !result.isFromKeyword() && WITH_PUBLIC_ERRORS.contains(name) && variables.arePublic(command);
+    return isPublic ? Optional.of(result.err().replaceFirst("^mqctl: ", "")) : Optional.empty();
   }
 
   /** Describes a result that met the expectation, mostly in the words of the script itself. */

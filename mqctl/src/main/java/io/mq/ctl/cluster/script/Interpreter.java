@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
  * repeat N COMMAND..            {i} counts from 1; repeat 101..200 counts from 101
  * expect "TEXT" COMMAND..       expects exactly this output
  * expect contains "TEXT" COMMAND..
- * expect fail COMMAND..         expects a valid command to end with any exit code but 0
+ * expect fail COMMAND..         expects a command without a mistake to fail
  * expect exit N COMMAND..
  * within 5s COMMAND..           repeats the command, or an expect, until it succeeds
  * timeout 5s COMMAND..          fails if the command takes longer
@@ -101,8 +101,8 @@ public final class Interpreter implements AutoCloseable {
   private final Set<String> warned = new HashSet<>();
   private String place = "";
 
-  /** Whether an invalid command ends the script, because its exit code could pass for a result. */
-  private boolean rejectsMistakes;
+  /** Whether the last command failed for a mistake of its own, which must not pass for a result. */
+  private boolean wasMistaken;
 
   private int depth;
   private boolean isDryRun;
@@ -193,6 +193,7 @@ public final class Interpreter implements AutoCloseable {
       throw new ScriptException("a line can nest at most " + MAX_KEYWORDS + " keywords");
     }
     depth++;
+    wasMistaken = false;
     try {
       return words.isEmpty() ? 0 : dispatch(words);
     } finally {
@@ -241,15 +242,11 @@ public final class Interpreter implements AutoCloseable {
     unknown.stream().filter(name -> name.isTypo() || !hasOwnBraces).forEach(this::warn);
     List<String> line = variables.substitute(words);
     int exitCode = runner.run(line, out, err);
-    if (rejectsMistakes && runner.ranInvalidScript()) {
-      warn("the script that this line runs failed only because it has an invalid line.");
-    }
-    if (exitCode == Result.INVALID && rejectsMistakes) {
-      var _ = checkCommand(line);
-      if (unknown.stream().anyMatch(Variables.Unknown::isTypo)) {
-        throw new ScriptException("the command is invalid, and has a mistyped variable");
-      }
-    }
+    wasMistaken =
+        exitCode != 0
+            && (runner.wasMistaken(exitCode)
+                || unknown.stream().anyMatch(Variables.Unknown::isTypo)
+                || (exitCode == Result.INVALID && runner.mistake(line, true).isPresent()));
     return exitCode;
   }
 
@@ -327,7 +324,7 @@ public final class Interpreter implements AutoCloseable {
       throw new ScriptException("usage: let NAME COMMAND, such as: let old select leader");
     }
     List<Word> command = words.subList(1, words.size());
-    Result result = capture(command, true);
+    Result result = capture(command);
     if (result.exitCode() != 0) {
       throw ScriptException.unmet("let: the command failed: " + result.err());
     }
@@ -391,16 +388,20 @@ public final class Interpreter implements AutoCloseable {
     variables.unknown(words.subList(0, words.size() - expectation.command().size())).stream()
         .filter(Variables.Unknown::isTypo)
         .forEach(this::warn);
-    Result result = capture(expectation.command(), !expectation.allowsMistake());
+    Result result = capture(expectation.command());
     if (!isDryRun) {
+      if (wasMistaken && !expectation.allowsMistake()) {
+        expectation.rejectMistake(result);
+      }
       expectation.check(result);
+      wasMistaken = false; // If it was, then on purpose.
       expectation.doubt(result).ifPresent(this::warn);
       onExpected.accept(expectation.answer(result));
     }
     return 0;
   }
 
-  private Result capture(List<Word> words, boolean mustBeValid) {
+  private Result capture(List<Word> words) {
     if (words.isEmpty()) {
       throw new ScriptException("missing command");
     }
@@ -408,11 +409,9 @@ public final class Interpreter implements AutoCloseable {
       return new Result(run(words), UNKNOWN, "", false);
     }
     PrintWriter outerOut = out;
-    boolean outerRejects = rejectsMistakes;
     StringWriter printed = new StringWriter();
     StringWriter messages = new StringWriter();
     out = new CapturedOutput(printed);
-    rejectsMistakes = mustBeValid;
     try {
       int exitCode = run(words, messages);
       if (exitCode != 0 && Thread.currentThread().isInterrupted()) {
@@ -427,7 +426,6 @@ public final class Interpreter implements AutoCloseable {
       return new Result(1, "", e.getMessage(), true);
     } finally {
       out = outerOut;
-      rejectsMistakes = outerRejects;
     }
   }
 
@@ -515,13 +513,31 @@ public final class Interpreter implements AutoCloseable {
             copy.depth = outerDepth;
             copy.place = outerPlace;
             copy.warnings = warnings;
-            copy.rejectsMistakes = true;
-            int exitCode = copy.run(words);
-            copy.finish();
-            return exitCode;
+            copy.runToEnd(words);
           }
         });
     return 0;
+  }
+
+  /** Runs a command, and waits for those that it has started in the background. */
+  private void runToEnd(List<Word> words) {
+    try {
+      int exitCode = run(words);
+      finish();
+      if (exitCode != 0) {
+        throw ScriptException.unmet("exit code " + exitCode);
+      }
+    } catch (ScriptException e) {
+      throw classified(e);
+    }
+  }
+
+  /**
+   * Returns the failure of the last line. If a mistaken command has caused it, the line counts as
+   * invalid, so that it satisfies no {@code expect fail} around its script or background command.
+   */
+  ScriptException classified(ScriptException failure) {
+    return wasMistaken ? new ScriptException(failure.getMessage()) : failure;
   }
 
   private int awaitBackground(List<Word> words) {

@@ -103,13 +103,13 @@ public final class Script {
     try {
       exitCode = interpreter.run(place, text);
     } catch (ScriptException e) {
-      throw e.after(place);
+      throw interpreter.classified(e.after(place));
     }
     if (exitCode == 1 && receives(text) && interpreter.isUnread()) {
       unread = unread == null ? place : unread;
     } else if (exitCode != 0) {
-      throw ScriptException.unmet(
-          place + "expected \"" + text.strip() + "\" to succeed, got exit code " + exitCode);
+      String problem = "expected \"" + text.strip() + "\" to succeed, got exit code " + exitCode;
+      throw interpreter.classified(ScriptException.unmet(place + problem));
     }
   }
 

@@ -155,6 +155,14 @@ class InterpreterTest {
   }
 
   @Test
+  void a_command_with_a_mistyped_variable_meets_no_expectation_of_a_failure() {
+    for (String expect : List.of("expect fail", "expect exit 1")) {
+      String said = complaint("let topic print t", expect + " fail 1 {topc}");
+      assertTrue(said.startsWith("demo.mq:2: the command failed only for a mistake"), said);
+    }
+  }
+
+  @Test
   void failed_command_ends_the_script_and_names_its_line() {
     assertEquals(
         "demo.mq:4: expected \"fail 3\" to succeed, got exit code 3",
