@@ -22,9 +22,9 @@ final class Mqctl {
   private static final int MAX_OUTPUT_BYTES = 64 << 20;
 
   static final String HOW_TO_GET =
-      "Unpack mq's archive, mq-VERSION-SYSTEM.tar.gz, which has bin/mqctl and needs no JDK, or use"
-          + " mqctl/bin/mqctl in a checkout of mq. Put its folder on the PATH, or name the program"
-          + " in the environment variable MQCTL or the system property mqctl.";
+      "Use mqctl/bin/mqctl in a checkout of mq; its first start builds it, with a JDK 25 and Maven."
+          + " Put its folder on the PATH, or name the program in the environment variable MQCTL or"
+          + " the system property mqctl.";
 
   private final Path program;
   private final Map<String, String> environment = new HashMap<>(System.getenv());

@@ -33,7 +33,7 @@ class MqClusterTest {
 
   @Test
   void without_mqctl_the_error_says_how_to_get_it() {
-    assertFails("not on the PATH. Unpack mq's archive", withOnlyTheFolderOnThePath()::start);
+    assertFails("not on the PATH. Use mqctl/bin/mqctl in a checkout", withOnlyTheFolderOnThePath()::start);
     assertFails(
         folder + " is not a program", MqCluster.mqnodes(3).withEnv("MQCTL", "" + folder)::start);
   }
