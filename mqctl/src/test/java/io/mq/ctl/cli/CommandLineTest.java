@@ -450,7 +450,7 @@ class CommandLineTest extends CommandLineFixture {
       assertTrue(err.toString().contains("there is no cluster yet"), line + ": " + err);
     }
     assertEquals(2, mqctl("fault", "add", "vanish", "n1"));
-    assertTrue(err.toString().contains("did you mean kill n1?"), err.toString());
+    assertTrue(err.toString().contains("did you mean chaos run --faults vanish?"), err.toString());
   }
 
   @Test
@@ -459,15 +459,7 @@ class CommandLineTest extends CommandLineFixture {
         "reconnect --cluster b", "unknown command \"reconnect\"; did you mean heal --cluster b?");
     assertRefused(
         "--cluster b fault add cut n1",
-        "unknown command \"fault add cut\"; did you mean isolate n1 --cluster b?");
-  }
-
-  @Test
-  void nodes_after_a_fault_of_links_get_the_options_that_name_them() {
-    assertRefused(
-        "fault add block n1 n2 --lease 5s",
-        "unexpected argument \"n1\": fault add block takes only options; did you mean fault add"
-            + " block --from n1 --to n2 --both --lease 5s?");
+        "unknown command \"fault add cut\"; did you mean block --cluster b?");
   }
 
   @Test

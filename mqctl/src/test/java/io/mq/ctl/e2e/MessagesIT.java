@@ -34,15 +34,6 @@ class MessagesIT {
   }
 
   @Test
-  void the_command_that_is_suggested_for_a_common_word_can_be_pasted() {
-    for (String typed :
-        List.of("cut n1 n2", "lag n1", "vanish n3", "uncut", "revive n3", "freeze n2", "thaw n2")) {
-      String suggested = mqctl.run(typed).err().replaceAll("(?s).*did you mean |\\?.*", "");
-      assertEquals(0, mqctl.run(suggested).status(), typed + " -> " + suggested);
-    }
-  }
-
-  @Test
   void commands_name_only_the_nodes_that_they_change_and_say_what_is_left_to_do() {
     assertSays("-v start n2", 0, "n2 is already running.");
     assertSays("resume all", 0, "No node is paused.");

@@ -5,17 +5,12 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.support.ClusterException;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 
-/**
- * What help and suggestions need to know about the cluster that a command line applies to.
- *
- * @param needsTests true if it has no client, so that a chaos run needs the user's tests
- */
-public record CurrentCluster(Traits traits, boolean needsTests) {
+/** What help and checks need to know about the cluster that a command line applies to. */
+public record CurrentCluster(Traits traits) {
 
   private static final int DEFAULT_NODES = 3;
 
@@ -27,15 +22,11 @@ public record CurrentCluster(Traits traits, boolean needsTests) {
       Optional<String> name = Optional.ofNullable(root.cluster).or(context::cluster);
       Cluster cluster = context.clusters().open(context.clusters().home().choose(name));
       try (SystemUnderTest system = Systems.open(cluster, QueueWorkload.QUEUE)) {
-        return new CurrentCluster(
-            system.traits(),
-            cluster.state().kind() instanceof NodeKind.WithClient other
-                && other.program().client().isEmpty());
+        return new CurrentCluster(system.traits());
       }
     } catch (ClusterException e) {
       // The next command reports what is wrong with the cluster.
-      return new CurrentCluster(
-          Systems.traits(DEFAULT_NODES, Optional.empty(), QueueWorkload.QUEUE), false);
+      return new CurrentCluster(Systems.traits(DEFAULT_NODES, Optional.empty(), QueueWorkload.QUEUE));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.cluster.script.Keywords;
 import io.mq.ctl.support.Resources;
@@ -10,9 +12,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -36,24 +37,13 @@ public final class UnknownCommand {
   private final String group;
   private final List<CommandSpec> commands;
   private final Set<String> faultWords;
-  private final FaultCommands faults;
 
-  private UnknownCommand(
-      CommandSpec parent, List<String> arguments, Supplier<CurrentCluster> cluster) {
+  private UnknownCommand(CommandSpec parent) {
     this.parent = parent;
     group = parent.parent() == null ? "" : path(parent) + " ";
-    // FaultCommands chooses among the kinds of fault add.
+    // The kinds of fault add are among the words for faults.
     commands = below(parent).stream().filter(it -> !path(it).startsWith("fault add ")).toList();
     faultWords = ABOUT_FAULTS.contains(group) ? FaultWords.all() : Set.of();
-    faults = new FaultCommands(wholeTree(parent), cluster, arguments);
-  }
-
-  /** The tree of a command line has only the branch that the line names. */
-  private static CommandSpec wholeTree(CommandSpec command) {
-    Root root = (Root) command.root().userObject();
-    return command.root().subcommands().size() > 1
-        ? command.root()
-        : root.commands(root.context()).model();
   }
 
   /**
@@ -62,12 +52,7 @@ public final class UnknownCommand {
    * @param words the unknown word, and those that follow it
    */
   public static String describe(CommandSpec parent, List<String> words) {
-    return describe(parent, words, () -> CurrentCluster.of(parent));
-  }
-
-  /** Of the commands for faults, it suggests only those that work on the cluster. */
-  static String describe(CommandSpec parent, List<String> words, Supplier<CurrentCluster> cluster) {
-    UnknownCommand search = new UnknownCommand(parent, words.subList(1, words.size()), cluster);
+    UnknownCommand search = new UnknownCommand(parent);
     String unknown = "unknown command \"" + search.group + words.getFirst() + "\"";
     if (search.group.isEmpty() && words.getFirst().equals("mqnode")) {
       return unknown + "; it is another program, so run it in the shell of your system.";
@@ -77,22 +62,11 @@ public final class UnknownCommand {
             .flatMap(word -> search.meant(word).stream())
             .distinct()
             .toList();
-    if (!search.faults.replaced().isEmpty()) {
-      unknown += ", and " + search.faults.replaced().getFirst() + " does not work on this cluster";
-    }
     // In "list topics", the next word says which one.
     String next = words.size() > 1 ? words.get(1).replaceFirst("s$", "") + " " : "";
     List<String> named = meant.stream().filter(path -> path.startsWith(next)).toList();
-    return unknown
-        + Suggestions.ending(
-            (named.isEmpty() ? meant : named)
-                .stream()
-                    .limit(MAX_SUGGESTIONS)
-                    .map(
-                        line ->
-                            line.replaceFirst(
-                                "(?= -- )|$", Matcher.quoteReplacement(clusterOption(parent))))
-                    .toList());
+    Stream<String> shown = (named.isEmpty() ? meant : named).stream().limit(MAX_SUGGESTIONS);
+    return unknown + Suggestions.ending(shown.map(path -> path + clusterOption(parent)).toList());
   }
 
   /** Pasted without this, a suggestion would hit another cluster. */
@@ -133,15 +107,27 @@ public final class UnknownCommand {
   private List<String> meant(String word) {
     List<String> named = named(commands, word);
     List<String> paths = named.isEmpty() ? synonyms(word) : named;
-    if (!paths.isEmpty()) {
-      // With chaos crash, a user gets the test of a command, and not the crash of a node.
-      boolean mayBeFault = faultWords.contains(word) && paths.getFirst().startsWith("chaos ");
-      return Stream.concat(
-              mayBeFault ? faults.lines(word).stream() : Stream.of(),
-              paths.stream().flatMap(path -> faults.orNearest(path).stream()))
-          .toList();
+    // With chaos crash, a user gets the test of a command, and not the crash of a node.
+    if (faultWords.contains(word) && (paths.isEmpty() || paths.getFirst().startsWith("chaos "))) {
+      return Stream.concat(Stream.of(faultCommand(word)), paths.stream()).toList();
     }
-    return faultWords.contains(word) ? faults.lines(word) : List.of(word);
+    return paths.isEmpty() ? List.of(word) : paths;
+  }
+
+  /** Returns the command that injects or ends the fault that one of the fault words means. */
+  private static String faultCommand(String word) {
+    Optional<String> ending = FaultWords.ending(word);
+    if (ending.isPresent()) {
+      return ending.get();
+    }
+    String name = FaultWords.fault(word).orElseThrow();
+    if (name.equals("block")) {
+      return name; // In a schedule it stands for isolate, but it is also a command.
+    }
+    FaultKind kind = FaultNames.find(name).orElseThrow();
+    boolean canBeAdded = kind.effect().isPresent() || kind.damage().isPresent();
+    return FaultNames.ownCommand(kind.name())
+        .orElse((canBeAdded ? "fault add " : "chaos run --faults ") + kind.name());
   }
 
   private List<String> synonyms(String word) {
@@ -152,21 +138,6 @@ public final class UnknownCommand {
                     ? Stream.of(synonym)
                     : named(commands, synonym).stream())
         .toList();
-  }
-
-  /** Returns the line that was meant if a fault of links has got nodes as its arguments. */
-  static List<String> withLinks(CommandSpec command, List<String> nodes) {
-    if (!path(command).startsWith("fault add ") || command.findOption("--from") == null) {
-      return List.of();
-    }
-    List<String> arguments = new ArrayList<>(nodes);
-    command.root().commandLine().getParseResult().originalArgs().stream()
-        .dropWhile(word -> !word.startsWith("-"))
-        .forEach(arguments::add);
-    return List.of(
-        new FaultCommands(command.root(), () -> CurrentCluster.of(command), arguments)
-                .line(path(command))
-            + clusterOption(command));
   }
 
   /** Returns the paths of the commands with this name that are nearest to the top. */

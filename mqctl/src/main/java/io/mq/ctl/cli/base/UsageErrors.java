@@ -61,12 +61,8 @@ final class UsageErrors {
       return UnknownCommand.describe(command, words);
     }
     List<String> labels = command.positionalParameters().stream().map(ArgSpec::paramLabel).toList();
-    return "unexpected argument \"%s\": %s takes only %s%s"
-        .formatted(
-            word,
-            name(command),
-            labels.isEmpty() ? "options" : String.join(" and ", labels),
-            Suggestions.ending(UnknownCommand.withLinks(command, words)));
+    return "unexpected argument \"%s\": %s takes only %s."
+        .formatted(word, name(command), labels.isEmpty() ? "options" : String.join(" and ", labels));
   }
 
   private static String missing(CommandSpec command, MissingParameterException thrown) {

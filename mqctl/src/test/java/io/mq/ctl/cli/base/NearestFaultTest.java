@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The law of suggestions: for each name of a fault, each common word and their typos, on each kind
- * of cluster, what is suggested works there and does not do the opposite.
+ * The law of suggestions: for each name of a fault, each common word and their typos, what is
+ * suggested exists and does not do the opposite. A fault that is suggested for a run works there.
  */
 @Tag("slow")
 class NearestFaultTest {
@@ -103,30 +103,23 @@ class NearestFaultTest {
     root = tree.model();
   }
 
-  @ParameterizedTest
-  @MethodSource("clusters")
-  void a_suggested_command_works_and_goes_the_same_way(Traits cluster) {
-    Random random = new Random(lacking(cluster).size());
+  @Test
+  void a_suggested_command_exists_and_goes_the_same_way() {
+    Random random = new Random(0);
     Set<String> parsed = new TreeSet<>();
     for (String word : ALL) {
       for (String typed : withTypos(word, random)) {
         String group = List.of("", "", "fault", "fault add").get(random.nextInt(4));
-        String nodes = List.of("", " n1", " n1 n2").get(random.nextInt(3));
         if (command(group).subcommands().containsKey(typed)) {
           continue;
         }
-        List<String> lines = suggest(cluster, group, typed + nodes);
-        String story = "%s %s%s -> %s".formatted(group, typed, nodes, lines);
-        boolean hasEverydayFaults = PROXIES.lacking().keySet().containsAll(lacking(cluster));
-        assertFalse(lines.isEmpty() && hasEverydayFaults && isLong(word, typed), story);
+        List<String> lines = suggest(group, typed);
+        String story = "%s %s -> %s".formatted(group, typed, lines);
+        assertFalse(lines.isEmpty() && isLong(word, typed), story);
         for (String line : lines) {
-          // A command that is only spelled right keeps the arguments that the user has typed.
-          boolean isWhole = command(line) == null;
           if (parsed.add(line)) {
-            List<String> pasted = words(line.replace("NODE", "n1"));
-            assertEquals(Optional.empty(), tree.mistake(pasted, isWhole), story);
+            assertEquals(Optional.empty(), tree.mistake(words(line), false), story);
           }
-          faultOf(line).ifPresent(fault -> assertTrue(meets(cluster, fault), story));
           // To stop a fault is to clear it.
           if (isClearly(word, typed) && !(group.equals("fault") && word.equals("stop"))) {
             assertFalse(MENDING.contains(word) ? breaks(line) : mends(line), story);
@@ -158,55 +151,32 @@ class NearestFaultTest {
   }
 
   @Test
-  void common_words_get_whole_lines() {
-    assertSuggests("block n1 n2", "cut n1 n2");
-    assertSuggests("fault add delay --from n2 --both --delay 500ms", "slow n2 500ms");
-    assertSuggests("fault add delay --from n2 --both --delay 1s --for 30s", "lag 1s n2 30s");
-    assertSuggests("fault add drop --from n2 --both --rate 35%", "loss n2 35%");
-    assertSuggests("fault add block --from n1 --to n2", "cut --from n1 --to n2");
-    assertSuggests("isolate n1 --lease 5s", "disconnect n1 --lease 5s");
-    assertSuggests("pause n1 --for 5s", "freeze n1 5s");
+  void common_words_get_the_command_for_their_fault() {
+    assertSuggests("block", "cut n1 n2");
+    assertSuggests("fault add delay", "slow n2 500ms");
+    assertSuggests("fault add drop", "loss n2 35%");
+    assertSuggests("fault add disk-slow", "slow-disk n2");
+    assertSuggests("pause", "freeze n1");
+    assertSuggests("resume", "unfreeze n2");
     assertSuggests("heal", "uncut n1 n2");
-    assertSuggests("kill n1 or chaos crash", "crash n1");
-    assertSuggests("pause n1", "client-cut n1");
-    assertSuggests("resume n2", "unfreeze n2");
-    assertSuggests("kill-leader or transfer-leader", "failover");
-    assertSuggests("partition n1 '|' n2 n3", "split n1 | n2 n3");
-    assertSuggests("fault add delay --from n1 --both --delay 200ms", "lag n1");
-    assertSuggests("fault add disk-slow n2 --delay=1s", "slow-disk n2 --delay=1s");
-  }
-
-  @Test
-  void the_cluster_decides_what_is_nearest() {
-    Traits sandbox = new Traits(3, SANDBOX, false);
-
-    assertEquals(List.of("kill n1"), suggest(MQNODE, "", "vanish n1"));
-    assertEquals(List.of("chaos run --faults vanish"), suggest(sandbox, "", "vanish n1"));
-    assertEquals(List.of("pause n1"), suggest(Mqnode.traits(1), "", "cut n1"));
-    assertEquals(
-        "unknown command \"vansh\"; did you mean chaos run --faults vanish -- COMMAND?",
-        UnknownCommand.describe(root, List.of("vansh"), () -> new CurrentCluster(sandbox, true)));
-    assertEquals(
-        "unknown command \"vansh\", and vanish does not work on this cluster; did you mean kill"
-            + " NODE?",
-        UnknownCommand.describe(root, List.of("vansh"), () -> new CurrentCluster(MQNODE, false)));
+    assertSuggests("partition", "split n1 | n2 n3");
+    assertSuggests("kill or chaos crash", "crash n1");
+    assertSuggests("chaos run --faults vanish", "vansh");
   }
 
   @Test
   void a_word_below_another_subject_is_no_fault() {
-    assertEquals(List.of(), suggest(MQNODE, "topic", "drop orders"));
-    assertEquals(List.of(), suggest(MQNODE, "node", "remove n1"));
-    assertEquals(List.of("fault clear"), suggest(MQNODE, "fault", "stop"));
+    assertEquals(List.of(), suggest("topic", "drop orders"));
+    assertEquals(List.of(), suggest("node", "remove n1"));
+    assertEquals(List.of("fault clear"), suggest("fault", "stop"));
   }
 
   private void assertSuggests(String expected, String line) {
-    assertEquals(expected, String.join(" or ", suggest(MQNODE, "", line)));
+    assertEquals(expected, String.join(" or ", suggest("", line)));
   }
 
-  private List<String> suggest(Traits cluster, String group, String line) {
-    return suggested(
-        UnknownCommand.describe(
-            command(group), words(line), () -> new CurrentCluster(cluster, false)));
+  private List<String> suggest(String group, String line) {
+    return suggested(UnknownCommand.describe(command(group), words(line)));
   }
 
   private static List<String> suggested(String message) {
@@ -215,13 +185,9 @@ class NearestFaultTest {
         : List.of();
   }
 
-  /** Returns null if the words are more than the name of a command. */
   private CommandSpec command(String path) {
     CommandSpec command = root;
     for (String word : path.isEmpty() ? List.<String>of() : words(path)) {
-      if (!command.subcommands().containsKey(word)) {
-        return null;
-      }
       command = command.subcommands().get(word).getCommandSpec();
     }
     return command;
@@ -271,7 +237,7 @@ class NearestFaultTest {
   }
 
   private static boolean mends(String line) {
-    return line.matches("(heal|resume|start|fault clear)( .*)?");
+    return line.matches("(heal|unblock|resume|start|fault clear)( .*)?");
   }
 
   private static boolean breaks(String line) {
