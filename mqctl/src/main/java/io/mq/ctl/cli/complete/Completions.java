@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -133,32 +135,33 @@ public record Completions(CommandSpec root, Names names) {
     return command.findOption(word.substring(0, 2)) != null;
   }
 
-  private interface Completer {
-    List<Completion> complete(String start);
-  }
-
   /** Completes the part of {@code start} after {@code prefix}. */
-  private static List<Completion> withPrefix(String prefix, String start, Completer completer) {
-    return completer.complete(start.substring(prefix.length())).stream()
+  private static List<Completion> withPrefix(String prefix, String start, Function<String, List<Completion>> completer) {
+    return completer.apply(start.substring(prefix.length())).stream()
         .map(completion -> completion.withPrefix(prefix))
         .toList();
   }
 
+  /** Goes by the label of the value in the help, so that new commands need no extra code. */
   private List<Completion> values(ArgSpec argument, String start) {
-    return switch (ValueKind.of(argument)) {
-      case NODES ->
+    if (argument.completionCandidates() != null) {
+      List<String> words = new ArrayList<>();
+      argument.completionCandidates().forEach(word -> words.add(word.toLowerCase(Locale.ROOT)));
+      return matching(words, start, "");
+    }
+    return switch (argument.paramLabel()) {
+      case "NODE", "GROUPS" ->
           withPrefix(start.replaceFirst("[^,| ]*$", ""), start, word -> nodes(argument, word));
-      case TOPICS -> matching(names.topics(), start, "topic");
-      case CLUSTERS -> matching(names.clusters(), start, "cluster");
-      case CLUSTERS_TO_USE -> {
+      case "TOPIC" -> matching(names.topics(), start, "topic");
+      case "CLUSTER" -> matching(names.clusters(), start, "cluster");
+      case "CLUSTER|-" -> {
         List<Completion> found = new ArrayList<>(matching(names.clusters(), start, "cluster"));
         found.addAll(matching(List.of("-"), start, "the previous cluster"));
         yield found;
       }
-      case WORDS -> matching(ValueKind.words(argument), start, "");
-      case COMMANDS -> commands(root, start);
-      case FILES -> names.files(start);
-      case ANYTHING -> List.of();
+      case "COMMAND" -> commands(root, start);
+      case "FILE", "SCRIPT", "DIR", "RUN" -> names.files(start);
+      default -> List.of();
     };
   }
 

@@ -11,7 +11,7 @@ import org.jline.utils.NonBlockingReader;
 record KeyReader(NonBlockingReader reader) {
 
   private static final char ESCAPE = 0x1B;
-  private static final String CTRL_D = "\u0004";
+  static final String CTRL_D = "\u0004";
 
   /** How long the next character of an escape sequence may take. */
   private static final int SEQUENCE_MILLIS = 100;

@@ -4,15 +4,12 @@ import io.mq.ctl.cli.shell.Tty;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.shared.id.NodeId;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.stream.IntStream;
-import org.jline.keymap.KeyMap;
 import org.jline.terminal.Attributes;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
@@ -28,23 +25,11 @@ public final class WatchScreen {
   private static final long REDRAW_MILLIS = 250;
   private static final int PAGE = 5;
 
-  private enum Key {
-    UP,
-    DOWN,
-    BACK,
-    FORTH,
-    KILL,
-    RESTART,
-    PAUSE,
-    ISOLATE,
-    HEAL,
-    REDRAW,
-    HELP,
-    SUSPEND,
-    QUIT,
-    DIGIT,
-    OTHER
-  }
+  private static final String CTRL_C = "\u0003";
+  private static final String CTRL_L = "\f";
+  private static final String CTRL_Z = "\u001a";
+  private static final String PAGE_UP = "\u001b[5~";
+  private static final String PAGE_DOWN = "\u001b[6~";
 
   private final Tty tty;
   private final Terminal terminal;
@@ -117,7 +102,6 @@ public final class WatchScreen {
   private void loop(ExecutorService worker) {
     Display display = new Display(terminal, true);
     KeyReader keys = new KeyReader(terminal.reader());
-    KeyMap<Key> bindings = bindings();
     while (!over) {
       settle();
       nodes = probe.nodes();
@@ -135,13 +119,7 @@ public final class WatchScreen {
         return;
       }
       draw(display, snapshot.get());
-      keys.next(REDRAW_MILLIS)
-          .ifPresent(
-              typed ->
-                  press(
-                      Objects.requireNonNullElse(bindings.getBound(typed), Key.OTHER),
-                      typed,
-                      worker));
+      keys.next(REDRAW_MILLIS).ifPresent(typed -> press(typed, worker));
     }
   }
 
@@ -163,35 +141,7 @@ public final class WatchScreen {
     return new AttributedString(line.toString());
   }
 
-  private KeyMap<Key> bindings() {
-    KeyMap<Key> map = new KeyMap<>();
-    bind(map, Key.UP, Capability.key_up, "\u001b[A");
-    bind(map, Key.DOWN, Capability.key_down, "\u001b[B");
-    bind(map, Key.BACK, Capability.key_ppage, "\u001b[5~");
-    bind(map, Key.FORTH, Capability.key_npage, "\u001b[6~");
-    map.bind(Key.REDRAW, KeyMap.ctrl('L'));
-    map.bind(Key.HELP, "?");
-    map.bind(Key.SUSPEND, KeyMap.ctrl('Z'));
-    map.bind(Key.KILL, "k");
-    map.bind(Key.RESTART, "r", "s");
-    map.bind(Key.PAUSE, "p");
-    map.bind(Key.ISOLATE, "i");
-    map.bind(Key.HEAL, "h");
-    map.bind(Key.QUIT, "q", "Q", KeyMap.ctrl('C'), KeyMap.ctrl('D'));
-    IntStream.rangeClosed(1, 9).forEach(digit -> map.bind(Key.DIGIT, Integer.toString(digit)));
-    return map;
-  }
-
-  /** Binds the sequence of the terminal's description, and the usual one in case it is wrong. */
-  private void bind(KeyMap<Key> map, Key key, Capability capability, String usual) {
-    map.bind(key, usual);
-    String sent = KeyMap.key(terminal, capability);
-    if (sent != null && !sent.isEmpty()) {
-      map.bind(key, sent);
-    }
-  }
-
-  private void press(Key key, String typed, ExecutorService worker) {
+  private void press(String typed, ExecutorService worker) {
     if (showsHelp || !asked.isEmpty()) {
       message = "";
       if (!asked.isEmpty() && "y".equalsIgnoreCase(typed)) {
@@ -199,42 +149,43 @@ public final class WatchScreen {
       }
       showsHelp = false;
       asked = List.of();
-      over |= key == Key.QUIT && !"q".equalsIgnoreCase(typed);
+      over |= typed.equals(CTRL_C) || typed.equals(KeyReader.CTRL_D);
       return;
     }
     String node = selected.orElseThrow().toString();
-    switch (key) {
-      case UP -> select(nodes.indexOf(selected.orElseThrow()) - 1);
-      case DOWN -> select(nodes.indexOf(selected.orElseThrow()) + 1);
-      case DIGIT -> select(Integer.parseInt(typed) - 1);
-      case BACK -> scrolledBack = Math.min(Probe.MAX_EVENTS, scrolledBack + PAGE);
-      case FORTH -> scrolledBack = Math.max(0, scrolledBack - PAGE);
-      case KILL -> asked = List.of("kill", node);
-      case RESTART -> {
+    switch (typed) {
+      // A terminal sends an arrow key in one of two forms, depending on its mode.
+      case "\u001b[A", "\u001bOA" -> select(nodes.indexOf(selected.orElseThrow()) - 1);
+      case "\u001b[B", "\u001bOB" -> select(nodes.indexOf(selected.orElseThrow()) + 1);
+      case "1", "2", "3", "4", "5", "6", "7", "8", "9" -> select(Integer.parseInt(typed) - 1);
+      case PAGE_UP -> scrolledBack = Math.min(Probe.MAX_EVENTS, scrolledBack + PAGE);
+      case PAGE_DOWN -> scrolledBack = Math.max(0, scrolledBack - PAGE);
+      case "k" -> asked = List.of("kill", node);
+      case "r", "s" -> {
         if (probe.is(selected.orElseThrow(), Condition.DOWN)) {
           act(worker, "restart", node);
         } else {
           asked = List.of("restart", node);
         }
       }
-      case PAUSE -> {
+      case "p" -> {
         if (probe.is(selected.orElseThrow(), Condition.PAUSED)) {
           act(worker, "resume", node);
         } else {
           asked = List.of("pause", node);
         }
       }
-      case ISOLATE -> asked = List.of("isolate", node);
-      case HELP -> showsHelp = true;
-      case HEAL -> act(worker, "heal");
-      case REDRAW -> isDirty.set(true);
-      case SUSPEND -> {
+      case "i" -> asked = List.of("isolate", node);
+      case "?" -> showsHelp = true;
+      case "h" -> act(worker, "heal");
+      case CTRL_L -> isDirty.set(true);
+      case CTRL_Z -> {
         leaveScreen();
         tty.suspend();
         enterScreen();
       }
-      case QUIT -> over = true;
-      case OTHER -> message = "";
+      case "q", "Q", CTRL_C, KeyReader.CTRL_D -> over = true;
+      default -> message = "";
     }
   }
 
