@@ -181,8 +181,7 @@ public final class MqCluster
    * be {@code client}, which includes this JVM.
    */
   public Fault block(String from, String to) {
-    Session open = session();
-    return new Fault(open, open.ask(Map.of("type", "block", "from", from, "to", to)));
+    return fault(Map.of("type", "block", "from", from, "to", to));
   }
 
   /** Kills nodes and discards what they had not fsynced. They start again when the fault ends. */
@@ -200,10 +199,7 @@ public final class MqCluster
    * Map.of("delayMillis", 200))}.
    */
   public Fault inject(String kind, String nodes, Map<String, ?> settings) {
-    Session open = session();
-    return new Fault(
-        open,
-        open.ask(Map.of("type", "inject", "kind", kind, "nodes", nodes, "settings", settings)));
+    return fault(Map.of("type", "inject", "kind", kind, "nodes", nodes, "settings", settings));
   }
 
   /**
@@ -216,21 +212,13 @@ public final class MqCluster
 
   /** Does the same for a fault with settings. */
   public Fault injectBefore(String point, String kind, String nodes, Map<String, ?> settings) {
+    return fault(
+        Map.of("type", "arm", "point", point, "kind", kind, "nodes", nodes, "settings", settings));
+  }
+
+  private Fault fault(Map<String, Object> request) {
     Session open = session();
-    return new Fault(
-        open,
-        open.ask(
-            Map.of(
-                "type",
-                "arm",
-                "point",
-                point,
-                "kind",
-                kind,
-                "nodes",
-                nodes,
-                "settings",
-                settings)));
+    return new Fault(open, open.ask(request));
   }
 
   /** Prepares a run of a built-in workload, such as {@code lin-kv}, on this cluster. */

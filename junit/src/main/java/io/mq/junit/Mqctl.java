@@ -21,7 +21,7 @@ final class Mqctl {
 
   private static final int MAX_OUTPUT_BYTES = 64 << 20;
 
-  static final String HOW_TO_GET =
+  private static final String HOW_TO_GET =
       "Use mqctl/bin/mqctl in a checkout of mq; its first start builds it, with a JDK 25 and Maven."
           + " Put its folder on the PATH, or name the program in the environment variable MQCTL or"
           + " the system property mqctl.";

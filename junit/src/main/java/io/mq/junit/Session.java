@@ -155,10 +155,7 @@ final class Session {
   }
 
   private synchronized String lastLines() {
-    String lines = String.join("\n", log);
-    return lines.contains("unknown command \"session\"")
-        ? "This mqctl is older than mq-junit. " + Mqctl.HOW_TO_GET
-        : lines;
+    return String.join("\n", log);
   }
 
   /**

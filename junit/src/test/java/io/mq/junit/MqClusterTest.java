@@ -33,7 +33,8 @@ class MqClusterTest {
 
   @Test
   void without_mqctl_the_error_says_how_to_get_it() {
-    assertFails("not on the PATH. Use mqctl/bin/mqctl in a checkout", withOnlyTheFolderOnThePath()::start);
+    assertFails(
+        "not on the PATH. Use mqctl/bin/mqctl in a checkout", withOnlyTheFolderOnThePath()::start);
     assertFails(
         folder + " is not a program", MqCluster.mqnodes(3).withEnv("MQCTL", "" + folder)::start);
   }
@@ -42,9 +43,6 @@ class MqClusterTest {
   void if_mqctl_ends_at_once_the_error_has_its_last_words() throws IOException {
     install("echo 'mqctl: needs a JDK 25' >&2; exit 127");
     assertFails("mqctl: needs a JDK 25", withOnlyTheFolderOnThePath()::start);
-
-    install("echo 'mqctl: unknown command \"session\".' >&2; exit 2");
-    assertFails("older than mq-junit", withOnlyTheFolderOnThePath()::start);
   }
 
   @Test

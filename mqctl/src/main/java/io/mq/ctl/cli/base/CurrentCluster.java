@@ -26,7 +26,8 @@ public record CurrentCluster(Traits traits) {
       }
     } catch (ClusterException e) {
       // The next command reports what is wrong with the cluster.
-      return new CurrentCluster(Systems.traits(DEFAULT_NODES, Optional.empty(), QueueWorkload.QUEUE));
+      return new CurrentCluster(
+          Systems.traits(DEFAULT_NODES, Optional.empty(), QueueWorkload.QUEUE));
     }
   }
 }

@@ -62,7 +62,8 @@ final class UsageErrors {
     }
     List<String> labels = command.positionalParameters().stream().map(ArgSpec::paramLabel).toList();
     return "unexpected argument \"%s\": %s takes only %s."
-        .formatted(word, name(command), labels.isEmpty() ? "options" : String.join(" and ", labels));
+        .formatted(
+            word, name(command), labels.isEmpty() ? "options" : String.join(" and ", labels));
   }
 
   private static String missing(CommandSpec command, MissingParameterException thrown) {

@@ -8,9 +8,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl cluster list}. */
@@ -25,23 +23,22 @@ final class ClusterListCommand extends BaseCommand {
     forgetMissingCluster();
     StateHome home = context().clusters().home();
     String inUse = home.inUse().map(ClusterFolder::name).orElse("");
-    Table table = new Table("cluster", "in_use", "nodes", "running", "folder", "host");
-    List<String> sharedUrls = new ArrayList<>();
+    Table table =
+        new Table("cluster", "in_use", "nodes", "running", "folder", "host", "shared_url");
     for (ClusterFolder folder : home.folders()) {
       Host.load(folder)
           .ifPresent(
-              state -> {
-                table.add(
-                    folder.name(),
-                    inUse.equals(folder.name()),
-                    state.nodes().size(),
-                    running(state),
-                    folder.path().toString(),
-                    Host.of(state).name());
-                sharedUrls.add(state.sharedUrl().orElse(null));
-              });
+              state ->
+                  table.add(
+                      folder.name(),
+                      inUse.equals(folder.name()),
+                      state.nodes().size(),
+                      running(state),
+                      folder.path().toString(),
+                      Host.of(state).name(),
+                      state.sharedUrl().orElse(null)));
     }
-    printer().rows(table.optional("folder").withField("shared_url", sharedUrls));
+    printer().rows(table.optional("folder").fieldsFrom("shared_url"));
     return ExitCode.OK;
   }
 

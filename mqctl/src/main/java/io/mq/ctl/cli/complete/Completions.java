@@ -136,7 +136,8 @@ public record Completions(CommandSpec root, Names names) {
   }
 
   /** Completes the part of {@code start} after {@code prefix}. */
-  private static List<Completion> withPrefix(String prefix, String start, Function<String, List<Completion>> completer) {
+  private static List<Completion> withPrefix(
+      String prefix, String start, Function<String, List<Completion>> completer) {
     return completer.apply(start.substring(prefix.length())).stream()
         .map(completion -> completion.withPrefix(prefix))
         .toList();

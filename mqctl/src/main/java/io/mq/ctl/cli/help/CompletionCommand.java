@@ -3,9 +3,7 @@ package io.mq.ctl.cli.help;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.complete.Completions;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.mq.ctl.support.Resources;
 import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -36,11 +34,9 @@ public final class CompletionCommand extends BaseCommand {
   Shell shell;
 
   @Override
-  protected ExitCode run() throws IOException {
+  protected ExitCode run() {
     String script = "completion." + shell.name().toLowerCase(Locale.ROOT);
-    try (InputStream in = Completions.class.getResourceAsStream(script)) {
-      out().print(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-    }
+    out().print(Resources.text(Completions.class, script));
     return ExitCode.OK;
   }
 }

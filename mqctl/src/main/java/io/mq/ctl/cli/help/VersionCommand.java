@@ -2,9 +2,8 @@ package io.mq.ctl.cli.help;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.shared.json.Json;
 import io.mq.shared.wire.Version;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** {@code mqctl version}. */
@@ -18,10 +17,9 @@ public final class VersionCommand extends BaseCommand {
     if (isTable()) {
       out().println(Version.of("mqctl"));
     } else {
-      Map<String, Object> fields = new LinkedHashMap<>();
-      fields.put("version", Version.current());
-      fields.put("commit", Version.commit().orElse(null));
-      printer().record(fields);
+      printer()
+          .record(
+              Json.object("version", Version.current(), "commit", Version.commit().orElse(null)));
     }
     return ExitCode.OK;
   }

@@ -101,8 +101,9 @@ public final class StatusCommand extends BaseCommand {
       return forPeople(table.optional("last", "applied", "pid", "url"), state, ids);
     }
     return table
-        .withField("cluster", Collections.nCopies(ids.size(), cluster.folder().name()))
-        .withField("shared_url", Collections.nCopies(ids.size(), state.sharedUrl().orElse(null)));
+        .with("cluster", Collections.nCopies(ids.size(), cluster.folder().name()))
+        .with("shared_url", Collections.nCopies(ids.size(), state.sharedUrl().orElse(null)))
+        .fieldsFrom("cluster");
   }
 
   /** Puts the names first, and shows only what is known about another program. */

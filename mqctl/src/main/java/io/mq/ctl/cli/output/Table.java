@@ -41,20 +41,13 @@ public final class Table {
     return wider;
   }
 
-  /** Like {@link #with}, for a field of JSON and YAML only: a new column would break TSV. */
-  public Table withField(String field, List<?> values) {
-    Table wider = with(field, values);
-    wider.fields = Stream.concat(fields.stream(), Stream.of(field)).toList();
-    return wider;
-  }
-
-  /** Makes the columns from this one on fields, as if {@link #withField} had added them. */
+  /** Shows the columns from this one on only in JSON and YAML: a new column would break TSV. */
   public Table fieldsFrom(String column) {
     fields = columns.subList(columns.indexOf(column), columns.size());
     return this;
   }
 
-  /** Returns this table without what {@link #withField} has added. */
+  /** Returns this table without the columns that {@link #fieldsFrom} has named. */
   Table withoutFields() {
     return fields.isEmpty()
         ? this

@@ -156,14 +156,6 @@ abstract class ClientCommand extends BaseCommand {
     client.onAttempt(
         isVerbose() && showsAttempts() ? new AttemptLines(cluster.state(), this::note) : null);
     try {
-      return runSuggesting(session);
-    } finally {
-      client.onAttempt(null);
-    }
-  }
-
-  private ExitCode runSuggesting(MqSession session) throws Exception {
-    try {
       beginRequest();
       return run(session);
     } catch (RequestException e) {
@@ -172,6 +164,8 @@ abstract class ClientCommand extends BaseCommand {
               session.topicNames() instanceof Outcome.Done<List<String>>(List<String> names)
                   ? names
                   : List.of());
+    } finally {
+      client.onAttempt(null);
     }
   }
 }

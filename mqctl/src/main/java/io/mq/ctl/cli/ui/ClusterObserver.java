@@ -273,7 +273,7 @@ final class ClusterObserver implements AutoCloseable {
 
   private long add(long cause, Instant at, String who, String says, Detail detail) {
     long nanos = Math.max(0, Duration.between(start, at).toNanos());
-    return journal.add(cause, nanos, who, says, "", detail);
+    return journal.add(cause, nanos, who, says, detail);
   }
 
   private static NodeState with(

@@ -25,11 +25,10 @@ final class LiveJournal implements AutoCloseable {
   private boolean closed;
 
   /** Adds an event and returns its id. Events never go back in time. */
-  synchronized long add(
-      long cause, long atNanos, String who, String says, String why, Detail detail) {
+  synchronized long add(long cause, long atNanos, String who, String says, Detail detail) {
     lastId++;
     lastNanos = Math.max(lastNanos, atNanos);
-    events.add(new JournalEvent(lastId, cause, lastNanos, who, "", says, why, detail));
+    events.add(new JournalEvent(lastId, cause, lastNanos, who, "", says, "", detail));
     if (events.size() > CAPACITY) {
       drop(events.remove());
     }
@@ -116,7 +115,7 @@ final class LiveJournal implements AutoCloseable {
         }
         events.stream()
             .skip(seen - oldest + 1)
-            .forEach(event -> send(event, event.id() + shift, event.says(), event.why()));
+            .forEach(event -> send(event, event.id() + shift, event.says()));
         seen = lastId;
         seenSummaries = summaries;
         String message =
@@ -132,14 +131,14 @@ final class LiveJournal implements AutoCloseable {
       sent = 0;
       first = oldest;
       seen = oldest - 1;
-      before.values().forEach(event -> send(event, sent + 1, "", ""));
+      before.values().forEach(event -> send(event, sent + 1, ""));
       shift = sent - seen;
     }
 
-    private void send(JournalEvent event, long id, String says, String why) {
+    private void send(JournalEvent event, long id, String says) {
       long cause = event.cause() < first ? 0 : event.cause() + shift;
       writer.add(
-          new JournalEvent(id, cause, event.atNanos(), event.who(), "", says, why, event.detail()));
+          new JournalEvent(id, cause, event.atNanos(), event.who(), "", says, "", event.detail()));
       sent++;
     }
   }

@@ -106,7 +106,9 @@ final class Expectation {
   private Optional<String> publicError(Result result) {
     String name = Keywords.commandName(command);
     boolean isPublic =
-        !result.isFromKeyword() && WITH_PUBLIC_ERRORS.contains(name) && variables.arePublic(command);
+        !result.isFromKeyword()
+            && WITH_PUBLIC_ERRORS.contains(name)
+            && variables.arePublic(command);
     return isPublic ? Optional.of(result.err().replaceFirst("^mqctl: ", "")) : Optional.empty();
   }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -207,22 +208,18 @@ public interface Condition {
 
     private Condition comparison(Function<Facts, Optional<Long>> figure) {
       String operator = token();
-      if (!List.of(">", ">=", "<", "<=", "=", "!=").contains(operator)) {
-        throw invalid("expected > >= < <= = or !=, got \"" + operator + "\"");
-      }
+      IntPredicate fits =
+          switch (operator) {
+            case ">" -> order -> order > 0;
+            case ">=" -> order -> order >= 0;
+            case "<" -> order -> order < 0;
+            case "<=" -> order -> order <= 0;
+            case "=" -> order -> order == 0;
+            case "!=" -> order -> order != 0;
+            default -> throw invalid("expected > >= < <= = or !=, got \"" + operator + "\"");
+          };
       long number = number();
-      return facts -> Truth.of(figure.apply(facts).map(value -> compare(value, operator, number)));
-    }
-
-    private static boolean compare(long value, String operator, long number) {
-      return switch (operator) {
-        case ">" -> value > number;
-        case ">=" -> value >= number;
-        case "<" -> value < number;
-        case "<=" -> value <= number;
-        case "=" -> value == number;
-        default -> value != number;
-      };
+      return facts -> Truth.of(figure.apply(facts).map(it -> fits.test(Long.compare(it, number))));
     }
 
     private NodeId node() {

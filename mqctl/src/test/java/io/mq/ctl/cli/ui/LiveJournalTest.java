@@ -20,11 +20,11 @@ class LiveJournalTest {
 
   @Test
   void a_page_that_keeps_up_gets_each_event_once() throws Exception {
-    journal.add(0, 1, "you", "first", "", new Detail.Nothing());
+    journal.add(0, 1, "you", "first", new Detail.Nothing());
     LiveJournal.Reader page = journal.read();
     assertTrue(read(page).truth("begins", false));
 
-    journal.add(1, 2, "n1", "second", "", new Detail.Nothing());
+    journal.add(1, 2, "n1", "second", new Detail.Nothing());
 
     JsonObject next = read(page);
     assertFalse(next.truth("begins", true));
@@ -38,11 +38,11 @@ class LiveJournalTest {
   @Test
   void a_page_that_falls_behind_starts_over_with_the_last_state_of_each_node() throws Exception {
     LiveJournal.Reader page = journal.read();
-    journal.add(0, 1, "n1", "n1 leads term 3.", "", new Detail.NodeChanged(LEADER));
+    journal.add(0, 1, "n1", "n1 leads term 3.", new Detail.NodeChanged(LEADER));
     read(page);
 
     for (int i = 0; i < LiveJournal.CAPACITY + 5; i++) {
-      journal.add(i + 1, 2, "n2", "again", "", new Detail.Nothing());
+      journal.add(i + 1, 2, "n2", "again", new Detail.Nothing());
     }
 
     JsonObject next = read(page);
