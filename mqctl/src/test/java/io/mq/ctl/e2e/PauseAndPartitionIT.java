@@ -47,7 +47,7 @@ class PauseAndPartitionIT extends FiveNodesUnderLoad {
         // No session can be opened there either, so the put itself is never sent.
         assertInstanceOf(Outcome.Refused.class, stubborn.session().put(topic, "p99-1"));
       }
-      assertNotEquals(old.id(), cluster.awaitLeader().id());
+      waitFor("a successor").until(() -> cluster.leader().filter(it -> it != old).isPresent());
       producers.awaitMorePuts(101);
       cluster.heal(old);
       cluster.awaitLeader();

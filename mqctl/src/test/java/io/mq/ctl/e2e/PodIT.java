@@ -148,7 +148,7 @@ class PodIT {
     var _ = exec(0, "end", "KILL");
     awaitReadiness(0, "n1 was stopped");
     assertEquals("yes", exec(0, "ended"));
-    assertEquals("ok", probe(0, "/livez"));
+    waitFor("pod 0 to be alive").until(() -> probe(0, "/livez"), "ok"::equals);
 
     // A rollout deletes the last pod all the same. Its node stays until the first is back.
     waitFor("a leader that misses n1")

@@ -80,7 +80,7 @@ class ProgramVerdictsIT {
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
-              "-q chaos run --interval 4s -f %s --faults %s --duration %ds --seed %s --runs %s"
+              "-q chaos run --minimum 20 --interval 4s -f %s --faults %s --duration %ds --seed %s --runs %s"
                   .formatted(file, program.faults(), program.seconds(), seeds, folder));
 
       List<String> verdicts = run.out().lines().filter(line -> line.contains("-seed")).toList();

@@ -35,8 +35,11 @@ class ProgramsIT {
   private Tool mqctl;
 
   @BeforeEach
-  void start() throws Exception {
+  void open() throws IOException {
     mqctl = new Tool();
+  }
+
+  private void startNodes() throws Exception {
     mqctl.run("cluster up -f " + Tool.naiveProgram()).done();
     // A node leads as long as the nodes before it, or the proxies to them, are still starting.
     awaitOnlyLeader("n1");
@@ -69,6 +72,22 @@ class ProgramsIT {
     waitFor(node + " is the only leader").until(() -> leaders().equals(List.of(node)));
   }
 
+  /** The program does not wait for a slow peer, so a message may arrive after its put has ended. */
+  private String awaitMessage(String node) {
+    return waitFor("a message on " + node)
+        .until(() -> mqctl.run("get t --node " + node), get -> get.status() == 0)
+        .done();
+  }
+
+  /** Returns -1 if the node does not answer in time. */
+  private long term(String node) throws IOException {
+    return Tool.rows(mqctl.run("-o json status").out()).stream()
+        .filter(row -> row.text("node", "").equals(node))
+        .mapToLong(row -> row.fields().get("term") instanceof Long term ? term : -1)
+        .findAny()
+        .orElseThrow();
+  }
+
   private List<String> leaders() {
     Stream<String> rows = mqctl.run("status").out().lines();
     return rows.filter(row -> row.contains(" leader ")).map(row -> row.split(" ")[0]).toList();
@@ -88,6 +107,7 @@ class ProgramsIT {
 
   @Test
   void a_naive_program_is_cut_in_two_healed_and_convicted() throws Exception {
+    startNodes();
     final long proxies = mqctl.sidecarPid("naive");
     put("a");
     put("b");
@@ -101,7 +121,7 @@ class ProgramsIT {
 
     mqctl.run("heal").done();
     awaitRole("n2", "follower");
-    mqctl.run("wait leader").done();
+    mqctl.run("wait leader 1m").done();
     assertEquals(List.of(), faults());
 
     Verdict verdict = new QueueChecker().check(history.build().operations()).verdict();
@@ -117,6 +137,7 @@ class ProgramsIT {
 
   @Test
   void what_one_node_says_to_another_is_cut_and_the_other_way_goes_on() throws Exception {
+    startNodes();
     mqctl.run("fault add block --from n1 --to n2").done();
     // Laid at both ends, of which each would do.
     List<String> laid = faults();
@@ -126,11 +147,11 @@ class ProgramsIT {
 
     // n2 hears nothing of n1, answers included, and takes it for dead; n1 hears n2.
     awaitRole("n2", "leader");
-    assertTrue(status("n1").contains(" leader "), status("n1"));
+    awaitRole("n1", "leader");
     mqctl.run("put t from-n1 --node n1").done();
     mqctl.run("put t from-n2 --node n2").done();
     assertEquals("from-n1", mqctl.run("get t --node n1").done());
-    assertEquals("from-n2", mqctl.run("get t --node n1").done());
+    assertEquals("from-n2", awaitMessage("n1"));
     assertEquals("from-n2", mqctl.run("get t --node n2").done());
     assertEquals(1, mqctl.run("get t --node n2").status(), "n2 was never told of from-n1");
 
@@ -140,12 +161,13 @@ class ProgramsIT {
     mqctl.run("put t healed --node n1").done();
     mqctl.run("kill n1").done();
     awaitRole("n2", "leader");
-    assertEquals("healed", mqctl.run("get t --node n2").done());
+    assertEquals("healed", awaitMessage("n2"));
   }
 
   @Test
   void links_are_slow_or_lossy_until_they_are_healed_and_streams_are_not_reordered()
       throws Exception {
+    startNodes();
     // Each is enough for n2 to hear from n1 too late, or not at all.
     for (String fault : List.of("delay --delay 2s", "drop --rate 100%", "reset --rate 100%")) {
       mqctl.run("fault add " + fault + " --from n1 --to n2").done();
@@ -163,16 +185,21 @@ class ProgramsIT {
 
   @Test
   void a_leader_is_killed_and_a_cut_ends_with_its_lease() throws Exception {
+    startNodes();
     mqctl.run("kill-leader").done();
-    mqctl.run("wait leader").done();
+    mqctl.run("wait leader 1m").done();
     awaitOnlyLeader("n2");
-    assertEquals("n2", mqctl.run("select leader").done());
+    waitFor("n2 is selected").until(() -> mqctl.run("select leader").out().strip(), "n2"::equals);
     put("a");
     mqctl.run("start all").done();
     awaitRole("n2", "follower");
 
+    awaitOnlyLeader("n1");
+    long before = waitFor("the term of n1").until(() -> term("n1"), term -> term > 0);
+    waitFor("n2 knows that term").until(() -> term("n2") >= before);
     mqctl.run("", "partition", "n1 | n2 n3", "--for", "3s").done();
-    awaitRole("n2", "leader");
+    // One slow reading can miss the two seconds in which n2 leads, but its term stays.
+    waitFor("a new term behind the cut").until(() -> term("n2") > before);
     awaitRole("n2", "follower");
 
     // Each node's fault has a lease of its own, and that of n3 began last.
@@ -232,6 +259,8 @@ class ProgramsIT {
 
     mqctl.run("cluster up --name ports -f " + file).done();
 
-    mqctl.run("isolate n1 --cluster ports").done();
+    // The fault is refused until the first ping has passed a proxy.
+    waitFor("the fault is accepted")
+        .untilAsserted(() -> mqctl.run("isolate n1 --cluster ports").done());
   }
 }

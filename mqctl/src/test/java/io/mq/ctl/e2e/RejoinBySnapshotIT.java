@@ -39,15 +39,13 @@ class RejoinBySnapshotIT {
           cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
       waitFor("a first snapshot")
           .until(() -> cluster.state(follower).filter(state -> state.firstIndex() > 1).isPresent());
-      long had = cluster.state(follower).orElseThrow().lastIndex();
       follower.kill();
+      // The follower has no entry that the leader lacks.
+      long had = cluster.state(leader).orElseThrow().lastIndex();
       waitFor("the leader's log no longer reaches back to the follower's")
           .until(
               () ->
-                  cluster
-                      .state(leader)
-                      .filter(state -> state.firstIndex() > had + 2_000)
-                      .isPresent());
+                  cluster.state(leader).filter(state -> state.firstIndex() > had + 1).isPresent());
 
       long started = System.nanoTime();
       follower.start();

@@ -1,10 +1,12 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Producers.Acknowledged;
 import io.mq.junit.MqCluster;
+import io.mq.junit.MqException;
 import io.mq.shared.client.MqClient;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,7 +51,13 @@ class RollingRestartIT {
   }
 
   private static List<String> pids(MqCluster cluster) {
-    return cluster.mqctl("status", "-o", "yaml").lines().filter(s -> s.contains("pid:")).toList();
+    // The command fails during an election, and if the leader does not answer in time.
+    return waitFor("a status with a leader")
+        .ignoreExceptionsInstanceOf(MqException.class)
+        .until(() -> cluster.mqctl("status", "-o", "yaml"), status -> !status.isEmpty())
+        .lines()
+        .filter(line -> line.contains("pid:"))
+        .toList();
   }
 
   private static long longestPutMillis(List<Acknowledged> puts) {

@@ -105,7 +105,12 @@ class SandboxIT {
     assertEquals("OK", exec("a", "n1", "redis-cli -h cache -p 80 set key a").done());
     assertEquals("", exec("b", "client", "redis-cli -h n2 -p 80 get key").done());
     assertEquals("1", exec("a", "n1", "grep -lx redis-server /proc/*/comm | wc -l").done());
-    String status = mqctl.run("--cluster a status").done();
+    String status =
+        waitFor("n2 answers")
+            .until(
+                () -> mqctl.run("--cluster a status"),
+                it -> it.status() == 0 && it.out().matches("(?s).* n2 +up .*"))
+            .done();
     assertEquals("+PONG", ping(status));
     assertTrue(status.matches("(?s)SERVICE +NODE +STATE +FAULTS .*\\ncache +n2 +up .*"), status);
     assertFalse(status.contains("leader") || status.contains("http:"), status);

@@ -29,7 +29,7 @@ class SandboxedMqnodeIT {
             "{duration: 10s, faults: [{at: 6s, kind: power-loss, nodes: n1, for: 1s}]}");
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -f " + file).done();
-      mqctl.run("topic create t").done();
+      mqctl.run("topic create t --timeout 1m").done();
       String message = "m".repeat(10_000);
       mqctl.run("", "put", "t", message, message).done();
       Path data = mqctl.folder("default").resolve("n1/data/queues");
@@ -37,10 +37,10 @@ class SandboxedMqnodeIT {
       // A cold node on a busy machine would answer too little for a verdict.
       mqctl.run("bench get --prefill 300 --batch 1 --warmup 0s -d 2m").done();
 
-      Ended run = mqctl.run("chaos run --schedule " + schedule + " --runs " + folder);
+      Ended run = mqctl.run("chaos run --minimum 20 --schedule " + schedule + " --runs " + folder);
 
       LiveRun.ok(run, folder).hasEffective(1, "power-loss");
-      assertEquals(message, mqctl.run("get t").done());
+      assertEquals(message, mqctl.run("get t --timeout 1m").done());
     }
   }
 }

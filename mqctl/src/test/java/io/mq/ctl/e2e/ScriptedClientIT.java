@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +16,7 @@ class ScriptedClientIT {
     mqctl.run("cluster up -n 3 --election-timeout 1m --no-wait").done();
     mqctl.run("elect n1").done();
     mqctl.run("wait leader 1m").done();
-    mqctl.run("topic create t").done();
+    mqctl.run("topic create t --timeout 1m").done();
   }
 
   @Test
@@ -24,7 +25,8 @@ class ScriptedClientIT {
     try (Tool mqctl = new Tool()) {
       start(mqctl);
 
-      Ended moved = mqctl.run("put t a\ntransfer-leader n2\nput -v t b\nget -v t\n", "repl");
+      Ended moved =
+          mqctl.run("put t a\ntransfer-leader n2 --timeout 1m\nput -v t b\nget -v t\n", "repl");
 
       assertEquals("a", moved.done());
       assertTrue(moved.err().contains("n1: find the leader: redirect to n2\n"), moved.err());
@@ -49,7 +51,10 @@ class ScriptedClientIT {
       assertEquals(5, mqctl.run("", "when", "not lag(n3) > 0", "--timeout", "100ms").status());
       assertEquals(
           1, mqctl.run("expect fail when has(n3,x) --timeout 100ms\n", "run", "-").status());
-      mqctl.run("expect fail when has(n1,x) --timeout 100ms\n", "run", "-").done();
+      // A live node that is slow to answer counts as unknown too.
+      waitFor("an answer of n1")
+          .untilAsserted(
+              () -> mqctl.run("expect fail when has(n1,x) --timeout 100ms\n", "run", "-").done());
     }
   }
 

@@ -62,7 +62,10 @@ class ServersIT {
     configure(node("n1", "127.0.0.1", 0), node("n2", "localhost", 3), node("n3", "127.0.0.1", 2));
     start("n2");
     awaitVoters("n1", "n2", "n3");
-    assertTrue(mqctl.run("status").done().contains("https://localhost:" + ports.get(6)));
+    waitFor("the new address")
+        .until(
+            () -> mqctl.run("status"),
+            it -> it.status() == 0 && it.out().contains("https://localhost:" + ports.get(6)));
 
     kill("n1");
     configure(node("n4", "127.0.0.1", 0), node("n2", "localhost", 3), node("n3", "127.0.0.1", 2));
@@ -118,7 +121,10 @@ class ServersIT {
     Path servers = startServerOf("0.4");
     Path prod = servers.resolve("prod");
     Path disk = servers.resolve("disks/n1");
-    assertTrue(mqctl.run("status").err().contains("run mqctl cluster configure again"));
+    waitFor("the advice")
+        .until(
+            () -> mqctl.run("status").err(),
+            said -> said.contains("run mqctl cluster configure again"));
     assertTrue(mqctl.run("cluster init " + prod).err().contains("is already founded"));
 
     mqctl.run("cluster configure " + servers.resolve("prod.yaml") + " " + prod).done();
@@ -126,8 +132,10 @@ class ServersIT {
     Path unmounted = Files.move(disk, servers.resolve("unmounted"));
     start("n1");
 
-    waitFor("the reason").until(() -> mqctl.run("explain").out().contains("mount the disks"));
-    assertTrue(mqctl.run("explain").out().contains("No leader is possible"));
+    String reason =
+        waitFor("the reason")
+            .until(() -> mqctl.run("explain").out(), said -> said.contains("mount the disks"));
+    assertTrue(reason.contains("No leader is possible"), reason);
     assertFalse(mqctl.run("status").err().contains("configure"));
     for (String command :
         List.of("wait leader 1ms", "put orders x --timeout 2s", "cluster backup b --timeout 1ms")) {

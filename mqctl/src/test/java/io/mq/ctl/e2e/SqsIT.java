@@ -151,7 +151,11 @@ class SqsIT {
         send ->
             send.queueUrl(orders).messageBody("a").messageGroupId("g").messageDeduplicationId("1"));
     ReceiveMessageRequest receive =
-        ReceiveMessageRequest.builder().queueUrl(orders).receiveRequestAttemptId("first").build();
+        ReceiveMessageRequest.builder()
+            .queueUrl(orders)
+            .receiveRequestAttemptId("first")
+            .visibilityTimeout(300) // The restart may outlast the default.
+            .build();
     Message first = sqs.receiveMessage(receive).messages().getFirst();
 
     mqctl.run("kill-leader").done();
@@ -183,7 +187,10 @@ class SqsIT {
 
     LiveRun.ok(run, runs).hasSeen(FaultOutcome.class, it -> it.problem().isEmpty());
     assertTrue(run.out().contains("all linearizable"), "no checker has judged it: " + run);
-    assertEquals("[]", mqctl.run("topic list -o json").done(), "the queues of the run are deleted");
+    assertEquals(
+        "[]",
+        mqctl.run("topic list -o json --timeout 1m").done(),
+        "the queues of the run are deleted");
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -92,7 +94,7 @@ class TerminalIT {
         second.await("  sleep 300ms");
         endSession(second);
       }
-      assertEquals("two\nlines", mqctl.run("get orders").done());
+      assertEquals("two\nlines", mqctl.run("get orders --timeout 1m").done());
     }
   }
 
@@ -171,9 +173,8 @@ class TerminalIT {
   @Test
   void watch_shows_a_leader_killed_by_a_key_and_the_next_one() throws Exception {
     Tool mqctl = CLUSTER.take();
-    String old = mqctl.run("select leader").done();
     try (Screen screen = open(mqctl, "watch")) {
-      screen.await(old + " leads term");
+      String old = awaitShownLeader(mqctl, screen);
       screen.await("3 of 3 nodes up");
       screen.await("FROM \\ TO");
       screen.type(old.substring(1));
@@ -189,10 +190,7 @@ class TerminalIT {
       screen.await("Killed " + old + ".");
       screen.await("2 of 3 nodes up");
       screen.type("\u001b"); // Escape must not stop the view.
-      mqctl.run("wait leader 20s").done();
-      String next = mqctl.run("select leader").done();
-      assertFalse(next.equals(old));
-      screen.await(next + " leads term");
+      assertNotEquals(old, awaitShownLeader(mqctl, screen));
       // The events of an election with several rounds fill a small window.
       screen.resize(80, 60);
       screen.await("action   kill " + old);
@@ -204,8 +202,11 @@ class TerminalIT {
       assertEquals(0, screen.awaitExit());
       assertFalse(screen.text().contains("FROM"), "the screen is as it was before");
     }
-    String frame = mqctl.run("watch --frames 1").done();
-    assertTrue(frame.startsWith("default   n") && frame.contains("EVENTS"), frame);
+    String frame =
+        waitFor("a frame with a leader")
+            .until(() -> mqctl.run("watch --frames 1"), it -> it.out().startsWith("default   n"))
+            .done();
+    assertTrue(frame.contains("EVENTS"), frame);
     assertFalse(frame.contains("\u001b"), "no codes off a terminal");
   }
 
@@ -217,6 +218,14 @@ class TerminalIT {
       screen.await("first");
       screen.await("second");
     }
+  }
+
+  /** Asks for the leader anew each time, because a busy machine causes elections. */
+  private static String awaitShownLeader(Tool mqctl, Screen screen) {
+    return waitFor("the leader on the screen")
+        .until(
+            () -> mqctl.run("select leader").out().strip(),
+            leader -> !leader.isEmpty() && screen.text().contains(leader + " leads term"));
   }
 
   /** Runs a line of the system's shell, in which $0 is mqctl. */

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -62,10 +63,19 @@ class TlsIT {
     return folder().read().orElseThrow();
   }
 
-  private AdminState state(String node) throws IOException {
+  /** On a busy machine, the handshake alone may outlast the timeout of one request. */
+  private AdminState state(String node) {
     try (AdminClient admin = new AdminClient(state())) {
-      return admin.state(state().node(NodeId.parse(node).orElseThrow()));
+      NodeRecord asked = state().node(NodeId.parse(node).orElseThrow());
+      return waitFor("an answer of " + node)
+          .ignoreExceptionsInstanceOf(IOException.class)
+          .until(() -> admin.state(asked), Objects::nonNull);
     }
+  }
+
+  /** Repeats a command that fails if the nodes do not answer in time. */
+  private Tool.Ended awaitSuccess(String command) {
+    return waitFor(command).until(() -> mqctl.run(command), ended -> ended.status() == 0);
   }
 
   private MqClient client() {
@@ -129,7 +139,7 @@ class TlsIT {
 
   /** A follower redirects curl and forwards the requests of boto3. */
   private void useAFollower() throws Exception {
-    String follower = mqctl.run("select followers").done().split("\\s+")[0];
+    String follower = awaitSuccess("select followers").done().split("\\s+")[0];
     String url = state().node(NodeId.parse(follower).orElseThrow()).clientUrl();
     String curl = "curl -fsSL --noproxy '*' --cacert ca.pem \"$1/v1/topics\"";
     assertNotEquals(0, shell(curl, url).status());
@@ -152,7 +162,7 @@ class TlsIT {
       throws Exception {
     RequiredProgram.find("openssl");
     mqctl.run("cluster up -n 1 --tls").done();
-    assertEquals("", mqctl.run("status").err());
+    assertEquals("", awaitSuccess("status").err());
     int serial = 0;
     for (String makeKey :
         List.of(
@@ -182,14 +192,14 @@ class TlsIT {
     assertWarns("n1.key is encrypted");
 
     mqctl.run("tls rotate").done();
-    assertEquals("", mqctl.run("status").err());
+    assertEquals("", awaitSuccess("status").err());
   }
 
   private void assertWarns(String text) {
-    Tool.Ended status = mqctl.run("status");
-    assertTrue(status.status() == 0 && status.err().contains(text), status::toString);
-    Tool.Ended doctor = mqctl.run("doctor");
-    assertTrue(doctor.out().contains(text), doctor::toString);
+    Tool.Ended status = awaitSuccess("status");
+    assertTrue(status.err().contains(text), status::toString);
+    waitFor("the doctor's warning")
+        .until(() -> mqctl.run("doctor").out(), said -> said.contains(text));
   }
 
   @Test

@@ -33,19 +33,21 @@ class ToolIT {
   @Test
   void a_message_survives_its_leader_five_times_in_a_row() throws Exception {
     try (Tool mqctl = new Tool()) {
-      String table = mqctl.run("cluster up -n 5").done();
+      // The table is one reading, which may fall into an election.
+      String table =
+          waitFor("a table with a leader")
+              .until(() -> mqctl.run("cluster up -n 5").done(), it -> it.contains("leader"));
       assertEquals(6, table.lines().count(), table);
-      assertTrue(table.contains("leader"), table);
       mqctl.run("topic create t").done();
 
       for (int round = 1; round <= 5; round++) {
-        mqctl.run("put t hello" + round).done();
+        mqctl.run("put t hello" + round + " --timeout 1m").done();
         mqctl.run("kill-leader").done();
-        assertEquals("hello" + round, mqctl.run("get t").done());
+        assertEquals("hello" + round, mqctl.run("get t --timeout 1m").done());
         mqctl.run("start all").done();
       }
 
-      Ended empty = mqctl.run("get t");
+      Ended empty = mqctl.run("get t --timeout 1m");
       assertEquals(1, empty.status(), empty.toString());
       assertEquals("mqctl: topic t is empty.\n", empty.err());
     }
@@ -59,7 +61,7 @@ class ToolIT {
       mqctl.run("topic create t").done();
       String lines =
           IntStream.rangeClosed(1, 50).mapToObj(i -> "m" + i + "\n").collect(Collectors.joining());
-      mqctl.run(lines, "put", "t", "-").done();
+      mqctl.run(lines, "put", "t", "-", "--timeout", "1m").done();
 
       Ended again = mqctl.run("cluster up -n 5 --name demo -v");
       assertTrue(again.err().contains("All nodes are already running."), again.toString());
@@ -70,7 +72,7 @@ class ToolIT {
       assertEquals(3, down.status(), down.toString());
       mqctl.run("start all").done();
       assertNotEquals(pids, mqctl.pids("demo"));
-      assertEquals(lines.strip(), mqctl.run("get t -n 100").done());
+      assertEquals(lines.strip(), mqctl.run("get t -n 100 --timeout 1m").done());
 
       mqctl.run("cluster down demo --purge").done();
       assertFalse(Files.exists(mqctl.folder("demo")));
@@ -86,10 +88,10 @@ class ToolIT {
 
     // The leader abandons a transfer after an election timeout, so this takes several.
     mqctl.run("isolate " + other + " --lease 1500ms").done();
-    mqctl.run("transfer-leader " + other + " --timeout 15s").done();
+    mqctl.run("transfer-leader " + other + " --timeout 1m").done();
     assertEquals(other, mqctl.run("select leader").done());
 
-    mqctl.run("transfer-leader").done();
+    mqctl.run("transfer-leader --timeout 1m").done();
     assertNotEquals(other, mqctl.run("select leader").done());
 
     mqctl.run("pause leader").done();
@@ -115,7 +117,7 @@ class ToolIT {
     mqctl.run("put t more").done();
     mqctl.run("kill-leader").done();
 
-    assertEquals("first\nmore", mqctl.run("get t -n 9").done());
+    assertEquals("first\nmore", mqctl.run("get t -n 9 --timeout 1m").done());
     String topic = mqctl.run("topic show t -o json").done();
     assertTrue(topic.contains("\"delayed\":1"), topic);
     assertTrue(topic.contains("\"time_to_live_millis\":86400000"), topic);
@@ -133,7 +135,7 @@ class ToolIT {
     mqctl.run("put news hello").done();
     mqctl.run("kill-leader").done();
 
-    assertEquals("hello", mqctl.run("get mail").done());
+    assertEquals("hello", mqctl.run("get mail --timeout 1m").done());
     assertEquals("hello", mqctl.run("get chat").done());
     assertEquals(1, mqctl.run("get news").status());
     mqctl.run("", "topic", "set", "chat", "--source", "").done();
@@ -147,7 +149,7 @@ class ToolIT {
     mqctl.run("topic create t").done();
     String lines =
         IntStream.rangeClosed(1, 20_000).mapToObj(i -> i + "\n").collect(Collectors.joining());
-    mqctl.run(lines, "put", "t", "-").done();
+    mqctl.run(lines, "put", "t", "-", "--timeout", "1m").done();
     Process get = mqctl.begin("get t -n 100000");
     Path printed = mqctl.state().resolve("begun-stdout");
     waitFor("the first messages").until(() -> printed.toFile().length() > 0);
@@ -155,7 +157,8 @@ class ToolIT {
     new ProcessBuilder("sh", "-c", "kill -INT " + get.pid()).start().waitFor();
 
     assertTrue(get.waitFor(120, TimeUnit.SECONDS), "get does not exit");
-    assertEquals(lines, Files.readString(printed) + mqctl.run("get t -n 100000").out());
+    assertEquals(
+        lines, Files.readString(printed) + mqctl.run("get t -n 100000 --timeout 1m").out());
   }
 
   @Test
@@ -164,22 +167,23 @@ class ToolIT {
     mqctl.run("topic create t").done();
     String paused = mqctl.run("select leader").done();
 
-    mqctl.run("pause leader").done();
-    mqctl.run("put t while-paused").done();
+    // By name, because a busy machine may have elected another node since.
+    mqctl.run("pause " + paused).done();
+    mqctl.run("put t while-paused --timeout 1m").done();
     assertNotEquals(paused, mqctl.run("select leader").done());
     mqctl.run("resume " + paused).done();
 
-    mqctl.run("wait leader").done();
+    mqctl.run("wait leader 1m").done();
     String isolated = mqctl.run("select leader").done();
-    mqctl.run("isolate leader").done();
-    assertTrue(mqctl.run("fault list -o tsv").done().contains("block"));
-    mqctl.run("put t while-isolated").done();
+    mqctl.run("isolate " + isolated).done();
+    waitFor("the listed fault").until(() -> mqctl.run("fault list -o tsv").out().contains("block"));
+    mqctl.run("put t while-isolated --timeout 1m").done();
     Ended alone = mqctl.run("put t lost --timeout 1s --node " + isolated);
     assertTrue(List.of(3, 5).contains(alone.status()), alone.toString());
     mqctl.run("heal").done();
-    mqctl.run("wait leader").done();
+    mqctl.run("wait leader 1m").done();
 
-    assertEquals("while-paused\nwhile-isolated", mqctl.run("get t -n 10").done());
+    assertEquals("while-paused\nwhile-isolated", mqctl.run("get t -n 10 --timeout 1m").done());
   }
 
   @Test
@@ -237,7 +241,7 @@ class ToolIT {
         }
       }
 
-      Ended failed = mqctl.run("start n2 --timeout 20s");
+      Ended failed = mqctl.run("start n2");
 
       assertEquals(1, failed.status(), failed.toString());
       assertTrue(failed.err().contains("n2 exited during startup."), failed.toString());

@@ -144,10 +144,13 @@ class UiIT {
       CompletableFuture<Integer> killed =
           CompletableFuture.supplyAsync(
               () -> status(command("kill", old).header("Cookie", cookie)));
-      String next = leader(stream, name -> !name.equals(old));
+      // A busy machine may hold several elections, so the page and mqctl have to agree only once.
+      var _ =
+          leader(
+              stream,
+              name -> !name.equals(old) && name.equals(mqctl.run("select leader").out().strip()));
 
       assertEquals(200, killed.join());
-      assertEquals(next, mqctl.run("select leader").done());
       assertTrue(mqctl.run("status").out().contains(old + "    down"), "the old leader runs");
       mqctl.run("start " + old).done();
     }
@@ -156,8 +159,10 @@ class UiIT {
   @Test
   void a_person_breaks_and_mends_the_cluster_with_mouse_and_keyboard() throws Exception {
     try (Browser page = Browser.open(link.toString(), 1440, 900)) {
-      page.awaitTrue(LEADS);
-      String old = page.evaluate(SAYS).toString().split(" ")[0];
+      String old =
+          waitFor("a leader on the page")
+              .until(() -> page.evaluate(SAYS).toString(), says -> says.contains(" leads "))
+              .split(" ")[0];
 
       page.click("[data-node=" + old + "] .hit");
       page.key("k");
@@ -175,7 +180,7 @@ class UiIT {
       page.awaitTrue("!document.getElementById('menu').hidden");
       page.key("Enter");
       page.awaitTrue("/Put 1 message/.test(%s)".formatted(TOLD));
-      assertEquals("hello", mqctl.run("get orders").done());
+      assertEquals("hello", mqctl.run("get orders --timeout 1m").done());
       assertEquals(Optional.empty(), page.error());
     }
   }
@@ -248,7 +253,8 @@ class UiIT {
   void a_page_that_is_opened_after_faults_shows_only_what_it_knows() throws Exception {
     end_it();
     try {
-      mqctl.run("transfer-leader n1").done();
+      // Another election may come first.
+      waitFor("n1 leads").untilAsserted(() -> mqctl.run("transfer-leader n1").done());
       mqctl.run("fault add block --from n2 --to n3").done();
       mqctl.run("kill n5").done();
       mqctl.run("pause n1").done();

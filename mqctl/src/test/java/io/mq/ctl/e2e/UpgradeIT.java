@@ -42,14 +42,17 @@ class UpgradeIT {
         producers.awaitMorePuts(101);
 
         MutantProgram.install(installed, MutantProgram.java("io.mq.node.main.NextVersionNode"));
-        mqctl.run("transfer-leader n2").done();
+        mqctl.run("transfer-leader n2 --timeout 1m").done();
         mqctl.run("stop n1").done();
         mqctl.run("start n1").done();
-        mqctl.run("transfer-leader n1").done();
+        mqctl.run("transfer-leader n1 --timeout 1m").done();
         Tool.Ended tooEarly = mqctl.run("topic delete old");
         assertNotEquals(0, tooEarly.status());
         assertTrue(tooEarly.err().contains("upgrade n2 n3"), tooEarly.toString());
-        assertTrue(mqctl.run("status").err().contains("wait until it runs on n2 n3"));
+        waitFor("the note on both nodes")
+            .until(
+                () -> mqctl.run("status").err(),
+                said -> said.contains("wait until it runs on n2 n3"));
 
         mqctl.run("cluster restart --rolling").done();
         waitFor("the new format")

@@ -110,7 +110,8 @@ class UsersIT {
     mqctl.run("topic create wages").done();
     mqctl.run("put wages plenty").done();
 
-    assertTrue(mqctl.run("entries").done().contains("put plenty"));
+    waitFor("the entry")
+        .until(() -> mqctl.run("entries").out(), said -> said.contains("put plenty"));
     String shown = shell(mqctl, "MQ_TOKEN=" + shop + " mqctl entries -n 30 -o json");
     assertTrue(shown.contains("hello") && !shown.matches("(?s).*(plenty|wages).*"), shown);
   }
@@ -132,8 +133,8 @@ class UsersIT {
       shell(mqctl, "MQ_OPEN=true mqctl cluster up -f " + file);
       mqctl.run("restart n1").done();
       for (String command : List.of("status", "doctor", "logs n1")) {
-        String said = mqctl.run(command).toString();
-        assertTrue(said.contains("is open to all: "), said);
+        waitFor(command)
+            .until(() -> mqctl.run(command).toString(), said -> said.contains("is open to all: "));
       }
 
       Tool.Ended added = mqctl.run("cluster up --users");
@@ -184,7 +185,10 @@ class UsersIT {
           done; done
           """
               .formatted(tls, urls);
-      assertEquals("200 200 403 ".repeat(3).strip(), shell(mqctl, curl));
+      // These requests change nothing, and get 503 during an election.
+      String served =
+          waitFor("a leader").until(() -> shell(mqctl, curl), said -> !said.contains("503"));
+      assertEquals("200 200 403 ".repeat(3).strip(), served);
       mqctl.run("user remove billing").done();
       assertEquals("401 ".repeat(9).strip(), shell(mqctl, curl));
     }
