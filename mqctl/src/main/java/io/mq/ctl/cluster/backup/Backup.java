@@ -104,8 +104,8 @@ public final class Backup {
           out.force(true);
           return received;
         } catch (UncheckedIOException e) {
-          throw e
-              .getCause(); // A failure of this machine's disk, which no other attempt would cure.
+          // This machine's disk has failed, which no other attempt would cure.
+          throw e.getCause();
         } catch (IOException e) {
           retryable = !(e instanceof AdminClient.RefusedException refused) || refused.isRetryable();
           trouble = "the backup from " + leader.get().id() + " failed: " + e.getMessage();

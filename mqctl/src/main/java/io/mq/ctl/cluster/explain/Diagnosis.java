@@ -157,6 +157,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       Optional<NodeHealth> leader = health.leader();
       boolean serves = serves();
       addOtherLeaders(leader.filter(_ -> serves));
+      addLongestLog();
       if (serves) {
         leader.get().state().ifPresent(this::addLaggingFollowers);
         leader.get().state().ifPresent(this::addFullQueues);
@@ -430,6 +431,22 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
                       + " it cannot commit, and puts to it wait.")
                   .formatted(node.id(), node.term(), supporters(node), voters.size()));
         }
+      }
+    }
+
+    private void addLongestLog() {
+      if (health.leader().isEmpty()) {
+        health
+            .states()
+            .max(
+                Comparator.comparingLong(AdminState::lastTerm)
+                    .thenComparingLong(AdminState::lastIndex))
+            .ifPresent(
+                state ->
+                    reasons.add(
+                        ("%s has the most complete log (term %s, index %s); only nodes whose log is"
+                                + " at least as complete as those of a majority can win.")
+                            .formatted(state.node(), state.lastTerm(), state.lastIndex())));
       }
     }
 

@@ -17,7 +17,25 @@ public final class PortOwners {
 
     /** Returns the pid and a shortened command line, such as {@code pid 42 (python3 -m pip)}. */
     public String describe() {
-      return "pid %s (%s)".formatted(pid, Excerpt.of(String.join(" ", command), MAX_LENGTH));
+      return "pid "
+          + pid
+          + " ("
+          + Excerpt.of(String.join(" ", withoutJvmOptions()), MAX_LENGTH)
+          + ")";
+    }
+
+    private List<String> withoutJvmOptions() {
+      if (!command.getFirst().endsWith("java")) {
+        return command;
+      }
+      for (int i = 1; i < command.size(); i++) {
+        if (List.of("-cp", "-classpath", "--class-path").contains(command.get(i))) {
+          i++;
+        } else if (!command.get(i).startsWith("-")) {
+          return command.subList(i, command.size());
+        }
+      }
+      return command;
     }
   }
 

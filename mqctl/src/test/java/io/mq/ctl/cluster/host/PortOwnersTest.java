@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -20,5 +21,11 @@ class PortOwnersTest {
           Optional.of(ProcessHandle.current().pid()),
           PortOwners.find(socket.getLocalPort()).map(PortOwners.Owner::pid));
     }
+  }
+
+  @Test
+  void describes_java_programs_without_their_options() {
+    List<String> command = List.of("/jdk/bin/java", "-Xmx1g", "-cp", "a.jar", "io.mq.Main", "x");
+    assertEquals("pid 42 (io.mq.Main x)", new PortOwners.Owner(42, command).describe());
   }
 }
