@@ -142,13 +142,16 @@ public record ClusterHealth(List<NodeHealth> nodes) {
         && states().allMatch(state -> state.lastTerm() == 0);
   }
 
-  /** Returns true if there is no leader, but enough nodes answer to elect one. */
+  /**
+   * Returns true if no leader has answered, but enough nodes run to elect one. Silent nodes count,
+   * because on a busy machine they may only have been late.
+   */
   public boolean mayElect() {
-    return leader().isEmpty() && 2 * countUp() > nodes.size();
-  }
-
-  private long countUp() {
-    return nodes.stream().filter(node -> node.condition() == Condition.UP).count();
+    long running =
+        nodes.stream()
+            .filter(node -> node.condition() == Condition.UP || node.condition() == Condition.SILENT)
+            .count();
+    return leader().isEmpty() && 2 * running > nodes.size();
   }
 
   /** Returns what waits for the upgrade of which nodes, if they run different versions. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.admin;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -74,6 +75,20 @@ class NodeSelectorTest {
                 RANDOM)
             .resolve(List.of(words));
     return String.join(" ", nodes.stream().map(NodeId::toString).toList());
+  }
+
+  private static ClusterHealth withoutAnswers(Condition condition) {
+    return new ClusterHealth(
+        cluster(3).nodes().stream()
+            .map(node -> new NodeHealth(node, condition, Optional.empty(), ""))
+            .toList());
+  }
+
+  @Test
+  void a_leader_is_worth_waiting_for_if_nodes_are_slow_but_not_if_they_are_down_or_paused() {
+    assertTrue(withoutAnswers(Condition.SILENT).mayElect());
+    assertFalse(withoutAnswers(Condition.DOWN).mayElect());
+    assertFalse(withoutAnswers(Condition.PAUSED).mayElect());
   }
 
   @Test
