@@ -32,6 +32,7 @@ import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.cluster.state.NodeLog;
+import io.mq.ctl.support.Threads;
 import io.mq.ctl.support.finding.Status;
 import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
@@ -410,9 +411,9 @@ class ChaosRunTest {
   @Tag("slow")
   void the_time_in_which_clients_connect_is_no_silence_of_the_system() throws Exception {
     FakeSystem system = new FakeSystem(true);
-    system.setupMillis = 1_100;
-    system.answerMillis = 50;
-    Schedule schedule = new Schedule(OptionalLong.of(1), 200, List.of());
+    system.beforeConnect = node -> Threads.sleep(node == 3 ? 2_000 : 0);
+    system.answerMillis = 300;
+    Schedule schedule = new Schedule(OptionalLong.of(1), 300, List.of());
 
     var _ = run(system, schedule, new Patience(HOUR_MILLIS, 1_000));
 
