@@ -1,6 +1,6 @@
 package io.mq.node.raft;
 
-import static io.mq.node.raft.Quorum.Outcome.WON;
+
 
 import io.mq.node.raft.ElectionNote.Refusal;
 import io.mq.shared.id.LogIndex;
@@ -335,26 +335,22 @@ final class Election {
 
   private void countPreVotes() {
     if (state.role instanceof Role.PreCandidate(Role.Ballot ballot, _)
-        && outcome(ballot, true) == WON) {
+        && isWon(ballot, true)) {
       campaign(false);
     }
   }
 
   private void countVotes() {
     boolean ownVoteIsDurable = !state.rules.replyWaitsForHardState(state.hardStatePending());
-    if (votes().filter(votes -> outcome(votes, ownVoteIsDurable) == WON).isPresent()) {
+    if (votes().filter(votes -> isWon(votes, ownVoteIsDurable)).isPresent()) {
       List<NodeId> granted = List.copyOf(votes().orElseThrow().granted());
       state.out.note(new ElectionNote.Won(state.term(), granted));
       lead();
     }
   }
 
-  private Quorum.Outcome outcome(Role.Ballot ballot, boolean ownVote) {
-    return state
-        .quorum()
-        .outcome(
-            node -> node.equals(state.self) ? ownVote : ballot.granted().contains(node),
-            node -> ballot.refused().contains(node));
+  private boolean isWon(Role.Ballot ballot, boolean ownVote) {
+    return state.quorum().has(node -> node.equals(state.self) ? ownVote : ballot.granted().contains(node));
   }
 
   private void lead() {

@@ -17,37 +17,21 @@ final class Progress {
   private static final int MAX_INFLIGHT_BATCHES = 2_048;
 
   /** How entries are sent to the follower. */
-  sealed interface Mode {
-    String describe();
-  }
+  private sealed interface Mode {}
 
   /** Searches for the last matching entry, one message per heartbeat. */
   private static final class Probe implements Mode {
     private boolean waiting;
-
-    @Override
-    public String describe() {
-      return "probe";
-    }
   }
 
   /** Sends entries without waiting for replies, up to a limit of bytes and batches. */
   private static final class Replicate implements Mode {
     private final ArrayDeque<Batch> inflight = new ArrayDeque<>();
     private long inflightBytes;
-
-    @Override
-    public String describe() {
-      return "replicate";
-    }
   }
 
   /** Waits until the follower has a snapshot, because the entries it needs are compacted. */
   private record Snapshot(LogIndex index) implements Mode {
-    @Override
-    public String describe() {
-      return "snapshot";
-    }
   }
 
   private record Batch(LogIndex lastIndex, long bytes) {}
@@ -91,8 +75,12 @@ final class Progress {
     return nextIndex;
   }
 
-  Mode mode() {
-    return mode;
+  String modeName() {
+    return switch (mode) {
+      case Probe _ -> "probe";
+      case Replicate _ -> "replicate";
+      case Snapshot _ -> "snapshot";
+    };
   }
 
   /** Returns the tick of the last reply. */

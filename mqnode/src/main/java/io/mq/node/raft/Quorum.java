@@ -15,16 +15,6 @@ import java.util.function.ToLongFunction;
  */
 public record Quorum(SortedSet<NodeId> incoming, SortedSet<NodeId> outgoing) {
 
-  /** The state of a vote. */
-  public enum Outcome {
-    /** A quorum has granted its votes. */
-    WON,
-    /** So many have rejected that a quorum is impossible. */
-    LOST,
-    /** Undecided. */
-    OPEN
-  }
-
   /**
    * Returns the highest value that a quorum has reached, as for the commit index (Raft §5.3);
    * {@link Long#MIN_VALUE} without voters.
@@ -37,14 +27,6 @@ public record Quorum(SortedSet<NodeId> incoming, SortedSet<NodeId> outgoing) {
     }
     long agreed = agreed(incoming, reached);
     return outgoing.isEmpty() ? agreed : Math.min(agreed, agreed(outgoing, reached));
-  }
-
-  /** Returns the state of a vote. */
-  public Outcome outcome(Predicate<NodeId> granted, Predicate<NodeId> refused) {
-    if (has(granted)) {
-      return Outcome.WON;
-    }
-    return has(refused.negate()) ? Outcome.OPEN : Outcome.LOST;
   }
 
   /** Returns true if the nodes that match {@code member} form a quorum. */

@@ -402,7 +402,7 @@ public final class RaftCore {
                     node,
                     progress.matchIndex(),
                     progress.nextIndex(),
-                    progress.mode().describe(),
+                    progress.modeName(),
                     progress.inflightBytes(),
                     state.isActive(progress),
                     state.nowTick - progress.heardAtTick(),

@@ -41,13 +41,9 @@ final class PendingProposals {
   /**
    * Fails all proposals with an unknown outcome: a new leader may still commit them (lesson 36).
    */
-  void leadershipLost() {
-    failAll(ErrorCode.OUTCOME_UNKNOWN);
-  }
-
-  void failAll(ErrorCode code) {
+  void abandon() {
     while (!waiting.isEmpty()) {
-      fail(waiting.removeFirst(), code);
+      fail(waiting.removeFirst(), ErrorCode.OUTCOME_UNKNOWN);
     }
   }
 

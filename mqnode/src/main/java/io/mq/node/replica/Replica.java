@@ -402,7 +402,7 @@ public final class Replica {
 
   /** Fails all pending requests. The replica must not be used afterwards. */
   public void close() {
-    proposals.failAll(ErrorCode.OUTCOME_UNKNOWN);
+    proposals.abandon();
     members.close();
     routing.close();
 

@@ -71,7 +71,7 @@ final class RoleChanges {
 
   void tick(long tick) {
     if (core.role() != RoleName.LEADER && !expectsOutcomes(tick)) {
-      proposals.leadershipLost();
+      proposals.abandon();
     }
   }
 
@@ -90,7 +90,7 @@ final class RoleChanges {
       // The new leader has all entries of this one and will most likely commit them.
       outcomesExpectedUntilTick = tick + outcomeTicks;
     } else if (led || core.role() == RoleName.LEADER) {
-      proposals.leadershipLost();
+      proposals.abandon();
       compaction.sendingStopped();
       environment.snapshots().stopSending();
     }

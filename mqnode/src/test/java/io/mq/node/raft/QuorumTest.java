@@ -1,6 +1,7 @@
 package io.mq.node.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.mq.node.Cases;
 import io.mq.shared.id.NodeId;
@@ -20,20 +21,17 @@ class QuorumTest {
       Quorum quorum = new Quorum(voters(random, 1), voters(random, 0));
       SortedMap<NodeId, Long> reached = new TreeMap<>();
       SortedSet<NodeId> yes = new TreeSet<>();
-      SortedSet<NodeId> no = new TreeSet<>();
       for (int number = 1; number <= 8; number++) {
         NodeId node = new NodeId(number);
         reached.put(node, random.nextLong(6));
-        switch (random.nextInt(3)) {
-          case 0 -> yes.add(node);
-          case 1 -> no.add(node);
-          default -> {} // has not answered
-        }
+        if (random.nextBoolean()) {
+ yes.add(node);
+ }
       }
-      String input = quorum + " " + reached + " yes " + yes + " no " + no;
+      String input = quorum + " " + reached + " yes " + yes ;
       assertEquals(slowAgreed(quorum, reached), quorum.agreed(reached::get), input);
       assertEquals(
-          slowOutcome(quorum, yes, no), quorum.outcome(yes::contains, no::contains), input);
+          isQuorum(quorum, yes), quorum.has(yes::contains), input);
     }
   }
 
@@ -41,7 +39,7 @@ class QuorumTest {
   void nobody_agrees_on_anything_without_voters() {
     Quorum nobody = new Quorum(new TreeSet<>(), new TreeSet<>());
     assertEquals(Long.MIN_VALUE, nobody.agreed(node -> 7));
-    assertEquals(Quorum.Outcome.LOST, nobody.outcome(node -> true, node -> false));
+    assertFalse(nobody.has(node -> true));
   }
 
   private static SortedSet<NodeId> voters(SplittableRandom random, int min) {
@@ -62,32 +60,15 @@ class QuorumTest {
           there.add(entry.getKey());
         }
       }
-      if (isMajority(quorum.incoming(), there)
-          && (quorum.outgoing().isEmpty() || isMajority(quorum.outgoing(), there))) {
+      if (isQuorum(quorum, there)) {
         return number;
       }
     }
   }
 
-  private static Quorum.Outcome slowOutcome(
-      Quorum quorum, SortedSet<NodeId> yes, SortedSet<NodeId> no) {
-    Quorum.Outcome incoming = slowOutcome(quorum.incoming(), yes, no);
-    Quorum.Outcome outgoing =
-        quorum.outgoing().isEmpty() ? Quorum.Outcome.WON : slowOutcome(quorum.outgoing(), yes, no);
-    if (incoming == Quorum.Outcome.LOST || outgoing == Quorum.Outcome.LOST) {
-      return Quorum.Outcome.LOST;
-    }
-    return incoming == Quorum.Outcome.WON ? outgoing : Quorum.Outcome.OPEN;
-  }
-
-  private static Quorum.Outcome slowOutcome(
-      SortedSet<NodeId> voters, SortedSet<NodeId> yes, SortedSet<NodeId> no) {
-    if (isMajority(voters, yes)) {
-      return Quorum.Outcome.WON;
-    }
-    SortedSet<NodeId> mayStillSayYes = new TreeSet<>(voters);
-    mayStillSayYes.removeAll(no);
-    return isMajority(voters, mayStillSayYes) ? Quorum.Outcome.OPEN : Quorum.Outcome.LOST;
+  private static boolean isQuorum(Quorum quorum, SortedSet<NodeId> some) {
+    return isMajority(quorum.incoming(), some)
+        && (quorum.outgoing().isEmpty() || isMajority(quorum.outgoing(), some));
   }
 
   private static boolean isMajority(SortedSet<NodeId> voters, SortedSet<NodeId> some) {

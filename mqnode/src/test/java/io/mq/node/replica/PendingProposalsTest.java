@@ -63,7 +63,7 @@ class PendingProposalsTest {
   void given_leadership_was_lost_then_the_outcome_is_unknown() {
     proposals.add(new LogIndex(7), new Term(3), answers::add);
 
-    proposals.leadershipLost();
+    proposals.abandon();
 
     assertFalse(failure().isDefinite());
     assertEquals(0, proposals.size());
