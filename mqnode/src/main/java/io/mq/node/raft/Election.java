@@ -1,11 +1,9 @@
 package io.mq.node.raft;
 
-
-
-import io.mq.node.raft.ElectionNote.Refusal;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.id.Term;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +18,8 @@ final class Election {
 
   /** The last contact with a follower that does not count towards the quorum. */
   private static final long NEVER = Long.MIN_VALUE / 2;
+
+  private static final String MAY_NOT_VOTE = "its disk is new or under repair";
 
   private final ReplicaState state;
   private final Replication replication;
@@ -89,7 +89,7 @@ final class Election {
     restartTimer();
     if (mayCampaign()) {
       state.role = new Role.PreCandidate(new Role.Ballot(), votes());
-      noteAsked(state.term().next(), true);
+      noteAsked(state.term().next(), "pre-votes");
       others().forEach(this::askForPreVote);
       countPreVotes();
     } else if (state.leader().isPresent()) {
@@ -101,23 +101,38 @@ final class Election {
     switch (state.role) {
       case Role.Follower follower when follower.leader.isPresent() && follower.leaderReachable -> {
         long millis = (state.nowTick - follower.heardAtTick) * state.settings.tickMillis();
-        state.out.note(new ElectionNote.LeaderSilent(follower.leader.get(), millis));
+        state.out.note("has not heard from leader " + follower.leader.get() + " for " + millis + "ms");
       }
       case Role.PreCandidate(Role.Ballot ballot, _) ->
-          state.out.note(
-              new ElectionNote.NoMajority(
-                  state.term().next(), true, List.copyOf(ballot.granted())));
+          noteNoMajority(state.term().next(), "pre-votes", ballot);
       case Role.Candidate(Role.Ballot ballot) ->
-          state.out.note(
-              new ElectionNote.NoMajority(state.term(), false, List.copyOf(ballot.granted())));
+          noteNoMajority(state.term(), "votes", ballot);
       case Role.Follower _, Role.Leader _ -> {}
     }
   }
 
-  private void noteAsked(Term term, boolean isPreVote) {
+  private void noteNoMajority(Term term, String votes, Role.Ballot ballot) {
+    String granted =
+        ballot.granted().isEmpty()
+            ? "no " + votes + " from others"
+            : votes + " only from " + names(ballot.granted());
+    state.out.note("has no majority for " + term + " yet: " + granted);
+  }
+
+  private void noteAsked(Term term, String votes) {
     if (!others().isEmpty()) {
-      state.out.note(new ElectionNote.Asked(term, isPreVote));
+      state.out.note("asks for " + votes + " for " + term);
     }
+  }
+
+  private void noteAnswer(NodeId candidate, String vote, Term term, Optional<String> refusal) {
+    String verb = refusal.isEmpty() ? "grants " : "refuses ";
+    String reason = refusal.orElse(candidate + "'s log is up to date");
+    state.out.note(verb + candidate + " " + vote + " for " + term + ": " + reason);
+  }
+
+  private static String names(Collection<NodeId> nodes) {
+    return String.join(", ", nodes.stream().map(NodeId::toString).toList());
   }
 
   private void askForPreVote(NodeId node) {
@@ -142,7 +157,7 @@ final class Election {
     Message.VoteRequest request =
         new Message.VoteRequest(
             state.term(), state.log.lastIndex(), state.log.lastTerm(), transfer);
-    noteAsked(state.term(), false);
+    noteAsked(state.term(), "votes");
     others().forEach(node -> state.reply(node, request));
     countVotes();
   }
@@ -174,7 +189,7 @@ final class Election {
     if (state.role instanceof Role.Follower follower
         && follower.leaderReachable
         && follower.leader.equals(Optional.of(peer))) {
-      state.out.note(new ElectionNote.LeaderDisconnected(peer));
+      state.out.note("lost the connection to leader " + peer);
       follower.leaderReachable = false;
       quickAttempt = 0;
       quickRank = rankWithout(peer);
@@ -184,8 +199,8 @@ final class Election {
 
   /** Answers a pre-vote request without changing term or role (Raft thesis §9.6). */
   void receive(NodeId from, Message.PreVoteRequest request) {
-    Optional<Refusal> refusal = refusal(request);
-    state.out.note(new ElectionNote.Answered(from, request.term(), true, refusal));
+    Optional<String> refusal = refusal(from, request);
+    noteAnswer(from, "a pre-vote", request.term(), refusal);
     boolean granted = refusal.isEmpty();
     if (granted) {
       deferTo(request.term());
@@ -193,45 +208,52 @@ final class Election {
     state.reply(from, new Message.PreVoteReply(granted ? request.term() : state.term(), granted));
   }
 
-  private Optional<Refusal> refusal(Message.PreVoteRequest request) {
+  /** Returns why this node refuses, in words in which "it" is this node. */
+  private Optional<String> refusal(NodeId candidate, Message.PreVoteRequest request) {
     if (state.rules.refusesForLiveLeader(hearsLeader(), false)) {
       return Optional.of(liveLeader());
     }
     if (!request.term().isAfter(state.term())) {
-      return Optional.of(new Refusal.OldTerm(state.term()));
+      return Optional.of(laterTerm());
     }
     if (!state.mayVote(request.lastTerm())) {
-      return Optional.of(new Refusal.MayNotVote());
+      return Optional.of(MAY_NOT_VOTE);
     }
     return state.rules.isUpToDateForPreVote(
             request.lastTerm(), request.lastIndex(), state.log.lastTerm(), state.log.lastIndex())
         ? Optional.empty()
-        : Optional.of(behind(request.lastTerm(), request.lastIndex()));
+        : Optional.of(behind(candidate, request.lastTerm(), request.lastIndex()));
   }
 
   /** Applies to a request of the current term. */
-  private Optional<Refusal> refusal(NodeId candidate, Message.VoteRequest request) {
+  private Optional<String> refusal(NodeId candidate, Message.VoteRequest request) {
     if (!state.mayVote(request.lastTerm())) {
-      return Optional.of(new Refusal.MayNotVote());
+      return Optional.of(MAY_NOT_VOTE);
     }
     if (!state.rules.mayVoteFor(state.vote(), candidate)) {
       NodeId vote = state.vote().orElse(state.self);
       return Optional.of(
-          vote.equals(state.self) ? new Refusal.VotedForItself() : new Refusal.VotedFor(vote));
+          "it has voted for " + (vote.equals(state.self) ? "itself" : vote.toString()));
     }
     return state.rules.isUpToDate(
             request.lastTerm(), request.lastIndex(), state.log.lastTerm(), state.log.lastIndex())
         ? Optional.empty()
-        : Optional.of(behind(request.lastTerm(), request.lastIndex()));
+        : Optional.of(behind(candidate, request.lastTerm(), request.lastIndex()));
   }
 
-  private Refusal liveLeader() {
+  private String laterTerm() {
+    return "its own term is already " + state.term();
+  }
+
+  private String liveLeader() {
     NodeId leader = state.leader().orElse(state.self);
-    return leader.equals(state.self) ? new Refusal.Leads() : new Refusal.HearsLeader(leader);
+    return leader.equals(state.self) ? "it is the leader" : "it still hears leader " + leader;
   }
 
-  private Refusal behind(Term lastTerm, LogIndex lastIndex) {
-    return new Refusal.LogBehind(lastTerm, lastIndex, state.log.lastTerm(), state.log.lastIndex());
+  /** The candidate's last entry is older than that of this node (Raft §5.4.1). */
+  private String behind(NodeId candidate, Term lastTerm, LogIndex lastIndex) {
+    return "%s's log is behind (entry %s of %s, against its own %s of %s)"
+        .formatted(candidate, lastIndex, lastTerm, state.log.lastIndex(), state.log.lastTerm());
   }
 
   /**
@@ -259,18 +281,18 @@ final class Election {
 
   /** Answers a vote request (Raft §5.2, §5.4.1). */
   void receive(NodeId from, Message.VoteRequest request) {
-    Optional<Refusal> refusal;
+    Optional<String> refusal;
     if (state.rules.refusesForLiveLeader(hearsLeader(), request.transfer())) {
       refusal = Optional.of(liveLeader());
     } else if (request.term().isBefore(state.term())) {
-      refusal = Optional.of(new Refusal.OldTerm(state.term()));
+      refusal = Optional.of(laterTerm());
     } else {
       if (request.term().isAfter(state.term())) {
         enterTerm(request.term(), Optional.empty());
       }
       refusal = refusal(from, request);
     }
-    state.out.note(new ElectionNote.Answered(from, request.term(), false, refusal));
+    noteAnswer(from, "its vote", request.term(), refusal);
     boolean granted = refusal.isEmpty();
     if (granted) {
       state.voteFor(from);
@@ -297,7 +319,7 @@ final class Election {
   /** Starts an election at the leader's request (Raft thesis §3.10). */
   void receive(NodeId from, Message.TimeoutNow message) {
     if (state.leader().equals(Optional.of(from)) && mayCampaign()) {
-      state.out.note(new ElectionNote.Ordered(Optional.of(from)));
+      state.out.note("starts an election at the request of leader " + from);
       campaign(true);
     }
   }
@@ -311,7 +333,7 @@ final class Election {
           new Output.AdminAnswer.Refused(
               "this node cannot vote: it is not a voter, or its disk is stalled or damaged"));
     } else {
-      state.out.note(new ElectionNote.Ordered(Optional.empty()));
+      state.out.note("starts an election at the request of an operator");
       campaign(true);
       state.out.answer(new Output.AdminAnswer.Started());
     }
@@ -343,8 +365,9 @@ final class Election {
   private void countVotes() {
     boolean ownVoteIsDurable = !state.rules.replyWaitsForHardState(state.hardStatePending());
     if (votes().filter(votes -> isWon(votes, ownVoteIsDurable)).isPresent()) {
-      List<NodeId> granted = List.copyOf(votes().orElseThrow().granted());
-      state.out.note(new ElectionNote.Won(state.term(), granted));
+      Collection<NodeId> granted = votes().orElseThrow().granted();
+      String and = granted.isEmpty() ? "" : granted.size() == 1 ? " and that of " : " and those of ";
+      state.out.note("wins " + state.term() + " with its own vote" + and + names(granted));
       lead();
     }
   }

@@ -26,7 +26,8 @@ import java.util.Optional;
  *     {@link Input.ChangeMembership}, otherwise empty
  * @param repaired true if the repair that started with {@link Restored#repair()} is complete. Once
  *     all writes so far are durable, the disk counts as undamaged at the next start
- * @param notes what this step has decided in an election; they need no action
+ * @param notes what this step has decided in an election, and why: lines for the node's log, whose
+ *     subject is the node
  */
 public record Output(
     Optional<SnapshotPoint> restore,
@@ -40,7 +41,7 @@ public record Output(
     List<ReadAnswer> reads,
     Optional<AdminAnswer> admin,
     boolean repaired,
-    List<ElectionNote> notes) {
+    List<String> notes) {
 
   /**
    * A write that becomes durable as a whole.
@@ -110,7 +111,7 @@ public record Output(
     private Optional<Proposal> proposal = Optional.empty();
     private Optional<AdminAnswer> admin = Optional.empty();
     private boolean repaired;
-    private final List<ElectionNote> notes = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
 
     void hardStateChanged() {
       hardStateChanged = true;
@@ -160,7 +161,7 @@ public record Output(
       repaired = true;
     }
 
-    void note(ElectionNote note) {
+    void note(String note) {
       notes.add(note);
     }
 

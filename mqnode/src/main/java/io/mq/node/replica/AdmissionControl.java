@@ -224,14 +224,18 @@ final class AdmissionControl {
   void tick(QueueState queues) {
     if (environment.hasRoom() != announcedDisk) {
       announcedDisk = environment.hasRoom();
-      environment.observe(new ReplicaEvent.DiskSpaceChanged(announcedDisk));
+      environment.note(announcedDisk ? "the disk has room again"
+                : "the disk is nearly full: new messages are refused until there is room");
     }
     long bytes = queues.memoryBytes();
     boolean changed =
         announcedFull ? bytes < HAS_ROOM_FRACTION * maxQueueBytes : bytes >= maxQueueBytes;
     if (changed) {
       announcedFull = !announcedFull;
-      environment.observe(new ReplicaEvent.QueueMemoryChanged(announcedFull, bytes));
+      String size = (bytes >> 20) + " MiB of memory";
+      environment.note(announcedFull
+          ? "the queues are full with " + size + ": new messages are refused until some are taken"
+          : "the queues have room again, with " + size + " in use");
     }
   }
 }

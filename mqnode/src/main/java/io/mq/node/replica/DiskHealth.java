@@ -190,10 +190,12 @@ final class DiskHealth {
     }
     if (core.leader().isEmpty() && tick % REPAIR_REMINDER_TICKS == 0) {
       if (!standing.hasJoined()) {
-        environment.observe(
-            new ReplicaEvent.NotJoined(standing.awaitedFounders(), standing.awaitsOrder()));
+        environment.note(whyNotJoined());
       } else if (core.isRepairing()) {
-        environment.observe(new ReplicaEvent.RepairStalled());
+        environment.note(
+            "under repair, but there is no leader: an election needs a majority of nodes with"
+                + " undamaged disks; start the other nodes, or start a new cluster from a backup"
+                + " (mqctl cluster up --from)");
       }
     }
     if (!damaged.isEmpty() && tick >= retryTick) {
@@ -206,6 +208,20 @@ final class DiskHealth {
       }
     }
     return successor(tick);
+  }
+
+  private String whyNotJoined() {
+    if (standing.awaitsOrder()) {
+      return "this data directory is empty, so this node waits for a leader; if the cluster is"
+          + " new, found it with mqctl cluster init; if not, mount the disk of this node";
+    }
+    List<NodeId> awaited = standing.awaitedFounders();
+    return "this data directory is new and may replace a lost one, so it does not vote until the"
+        + " other nodes have elected a leader, or "
+        + (awaited.isEmpty()
+            ? "a majority of them is new too"
+            : "all are up and new; waiting for " + awaited)
+        + "; if most disks are lost, start a new cluster from a backup";
   }
 
   private Optional<NodeId> successor(long tick) {
@@ -228,7 +244,8 @@ final class DiskHealth {
     hasAsked = best.isEmpty();
     queryTick = tick + (hasAsked ? QUERY_TICKS : TRANSFER_TICKS);
     if (best.isPresent()) {
-      environment.observe(new ReplicaEvent.HandingOver(best.get(), !own.isIntact()));
+      String flaw = isIntact ? "is nearly full" : "has shown damage";
+      environment.note("handing over to " + best.get() + ", because this disk " + flaw);
     } else {
       candidates.forEach(
           peer -> environment.snapshots().tell(peer, new RepairMessage.HealthQuery()));

@@ -1,6 +1,5 @@
 package io.mq.node.replica;
 
-import io.mq.node.raft.ElectionNote;
 import io.mq.node.raft.RaftCore;
 import io.mq.node.raft.RaftStatus.RoleName;
 import io.mq.shared.id.NodeId;
@@ -24,7 +23,7 @@ final class ElectionLog {
   private final RaftCore core;
   private final Consumer<ReplicaEvent> observer;
   private final int repeatTicks;
-  private final List<ElectionNote> reported = new ArrayList<>();
+  private final List<String> reported = new ArrayList<>();
   private final List<NodeId> lostFollowers = new ArrayList<>();
   private Standing standing;
   private long forgetAtTick;
@@ -37,7 +36,7 @@ final class ElectionLog {
   }
 
   /** Must be called after every step of the core. */
-  void stepped(List<ElectionNote> notes, long tick) {
+  void stepped(List<String> notes, long tick) {
     if (core.role() != standing.role()
         || !core.term().equals(standing.term())
         || !core.leader().equals(standing.leader())) {
@@ -45,14 +44,14 @@ final class ElectionLog {
       reported.clear();
       lostFollowers.clear();
     }
-    for (ElectionNote note : notes) {
+    for (String note : notes) {
       if (reported.isEmpty() || tick >= forgetAtTick || reported.size() == MAX_REMEMBERED) {
         reported.clear();
         forgetAtTick = tick + repeatTicks;
       }
       if (!reported.contains(note)) {
         reported.add(note);
-        observer.accept(new ReplicaEvent.ElectionStep(note));
+        observer.accept(new ReplicaEvent.ElectionNote(note));
       }
     }
   }
@@ -60,13 +59,13 @@ final class ElectionLog {
   /** Takes the changes of the links in both directions, and reports each outage once. */
   void linkChanged(NodeId peer, boolean isUp) {
     if (isUp && lostFollowers.remove(peer)) {
-      observer.accept(new ReplicaEvent.FollowerLinkChanged(peer, true));
+      observer.accept(new ReplicaEvent.ElectionNote("is connected again to follower " + peer));
     } else if (!isUp
         && core.role() == RoleName.LEADER
         && core.configuration().members().contains(peer)
         && !lostFollowers.contains(peer)) {
       lostFollowers.add(peer);
-      observer.accept(new ReplicaEvent.FollowerLinkChanged(peer, false));
+      observer.accept(new ReplicaEvent.ElectionNote("lost the connection to follower " + peer));
     }
   }
 }

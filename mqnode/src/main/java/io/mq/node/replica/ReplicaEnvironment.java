@@ -51,4 +51,9 @@ public interface ReplicaEnvironment {
 
   /** Reports an event. */
   void observe(ReplicaEvent event);
+
+  /** Reports a {@link ReplicaEvent.StorageNote}. */
+  default void note(String text) {
+    observe(new ReplicaEvent.StorageNote(text));
+  }
 }

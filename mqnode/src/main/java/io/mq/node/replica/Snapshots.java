@@ -95,7 +95,7 @@ final class Snapshots {
   }
 
   void send(NodeId follower) {
-    environment.observe(new ReplicaEvent.SnapshotSending(follower));
+    environment.observe(new ReplicaEvent.PeerNote("sending the snapshot to " + follower));
     compaction.sendingBegun(follower, compaction.newest());
     environment.snapshots().send(follower, core.term());
   }
@@ -111,7 +111,7 @@ final class Snapshots {
     compaction.installed(point.index(), received.state().diskBytes());
     examinedFormat = 0;
     environment.submit(new LogTask.StartAfter(point, false));
-    environment.observe(new ReplicaEvent.SnapshotInstalled(received.from(), point));
+    environment.note("installed snapshot " + point.describe() + " from " + received.from());
   }
 
   void handle(SnapshotEvent event, long tick) {
@@ -120,23 +120,24 @@ final class Snapshots {
         if (compaction.finished(index, leavesSparse, tick)) {
           environment.submit(new LogTask.StartAfter(core.snapshotPoint(index), true));
           compactLog();
-          environment.observe(new ReplicaEvent.SnapshotTaken(index));
+          environment.note("snapshot up to " + index);
         }
       }
       case SnapshotEvent.NotTaken() -> {
         compaction.failed(tick);
-        environment.observe(new ReplicaEvent.SnapshotNotTaken());
+        environment.note("not enough disk space for a snapshot; will retry");
       }
       case SnapshotEvent.Postponed() -> compaction.postponed(tick);
       case SnapshotEvent.OfDisk ofDisk -> disk.handle(ofDisk, tick);
       case SnapshotEvent.Sending(NodeId to, LogIndex index) -> compaction.sendingBegun(to, index);
       case SnapshotEvent.Sent(NodeId to, LogIndex index, boolean complete) -> {
-        environment.observe(new ReplicaEvent.SnapshotSent(to, index, complete));
+        String end = complete ? " sent" : " given up";
+        environment.observe(new ReplicaEvent.PeerNote("snapshot up to " + index + " to " + to + end));
         compaction.sendingEnded(to, complete);
         step.accept(new Input.SnapshotSent(to, index, complete));
       }
       case SnapshotEvent.Unusable(NodeId from, String what) ->
-          environment.observe(new ReplicaEvent.SnapshotUnusable(from, what));
+          environment.note("the snapshot from " + from + " cannot be used: " + what);
       case SnapshotEvent.Received received -> {
         offered = Optional.of(received);
         step.accept(new Input.InstallSnapshot(received.from(), received.term(), received.point()));

@@ -225,8 +225,11 @@ final class StateComparison {
   private void record(Optional<Divergence> finding) {
     divergence = finding;
     environment.record(finding);
-    environment.observe(
-        finding.<ReplicaEvent>map(ReplicaEvent.Diverged::new).orElse(new ReplicaEvent.Confirmed()));
+    if (finding.isPresent()) {
+      environment.observe(new ReplicaEvent.Diverged(finding.get()));
+    } else {
+      environment.note("a majority has the same queues as this node; serving again");
+    }
   }
 
   private Divergence outvoted(long index, List<NodeId> majority) {

@@ -26,7 +26,7 @@ class ElectionNotesTest implements TestCluster.Listener {
 
   @Override
   public void stepped(NodeId node, RaftStatus before, Output output, RaftStatus after) {
-    output.notes().forEach(note -> said.add(node + " " + note.describe()));
+    output.notes().forEach(note -> said.add(node + " " + note));
   }
 
   @Override

@@ -56,11 +56,9 @@ public final class EventLog {
               changed.term().value(),
               changed.leader().map(NodeId::toString).orElse(null));
       case ReplicaEvent.Decided(Decision.Admitted _) -> {} // A part of every start.
-      case ReplicaEvent.ElectionStep _, ReplicaEvent.FollowerLinkChanged _ -> {} // Only logged.
+      case ReplicaEvent.ElectionNote _ -> {} // Only logged.
       case ReplicaEvent.MembersChanged _ -> members(event.describe());
-      case ReplicaEvent.MessageUnreadable _,
-          ReplicaEvent.SnapshotSending _,
-          ReplicaEvent.SnapshotSent _ ->
+      case ReplicaEvent.PeerNote _ ->
           add("peer", event.describe());
       default -> storage(event.describe());
     }

@@ -530,7 +530,12 @@ public final class NodeLoop implements ReplicaPort, LinkEvents {
       if (task instanceof LogTask.Append append && !append.write().entries().isEmpty()) {
         LogIndex first = append.write().entries().getFirst().index();
         if (!first.isAfter(lastWritten)) {
-          observer.accept(new ReplicaEvent.EntriesDropped(first, lastWritten));
+          // The leader's log differs from the end of this one.
+          String dropped =
+              first.equals(lastWritten)
+                  ? "entry " + first.value()
+                  : "entries " + first.value() + " to " + lastWritten.value();
+          observer.accept(new ReplicaEvent.StorageNote("drops its uncommitted " + dropped));
         }
         lastWritten = append.write().entries().getLast().index();
       }
