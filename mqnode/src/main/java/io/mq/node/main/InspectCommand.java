@@ -135,12 +135,12 @@ final class InspectCommand implements Callable<Integer> {
         "setAside", report.setAside());
   }
 
-  private static Map<String, Object> segment(LogInspector.Report.Segment segment) {
+  private static Map<String, Object> segment(LogContents.Segment segment) {
     return Json.object(
         "file", segment.name(),
-        "usedBytes", segment.usedBytes(),
+        "usedBytes", segment.tail().end(),
         "sizeBytes", segment.sizeBytes(),
-        "lastBatch", segment.lastBatch(),
+        "lastBatch", segment.tail().lastBatch(),
         "lastIndex", segment.last().value());
   }
 }

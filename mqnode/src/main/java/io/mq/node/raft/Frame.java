@@ -1,6 +1,7 @@
 package io.mq.node.raft;
 
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -67,6 +68,13 @@ public final class Frame {
   /** Returns a view of the payload of the frame at {@code offset}. */
   public static ByteBuffer payloadAt(ByteBuffer buffer, int offset) {
     return buffer.slice(offset + HEADER_BYTES + 1, buffer.getInt(offset) - 1);
+  }
+
+  /** Returns the payload of the buffer's first frame, if that is intact and has this type. */
+  public static Optional<ByteBuffer> payloadOf(ByteBuffer buffer, byte type) {
+    return isValidAt(buffer, 0) && typeAt(buffer, 0) == type
+        ? Optional.of(payloadAt(buffer, 0))
+        : Optional.empty();
   }
 
   private static int checksum(ByteBuffer buffer, int offset, int length) {

@@ -23,7 +23,11 @@ public final class LogContents {
    * @param last the highest index ever written to it, zero if it has no entries
    * @param tail where its contents end
    */
-  public record Segment(long number, LogIndex last, long sizeBytes, SegmentScanner.Tail tail) {}
+  public record Segment(long number, LogIndex last, long sizeBytes, SegmentScanner.Tail tail) {
+    public String name() {
+      return FileNames.segment(number);
+    }
+  }
 
   public final List<Segment> segments = new ArrayList<>();
   public final List<Damage> damages = new ArrayList<>();

@@ -164,7 +164,7 @@ public final class LogReader {
       }
       return;
     }
-    Optional<LogRecord> record = readFirstRecord(FileNames.IDENTITY);
+    Optional<LogRecord> record = RecordCodec.readFirstRecord(disk, FileNames.IDENTITY);
     if (record.isPresent() && record.get() instanceof LogRecord.Owner found) {
       check(found.identity());
       owner = Optional.of(found);
@@ -173,16 +173,11 @@ public final class LogReader {
   }
 
   private Optional<LogRecord.Header> peekHeader(long number) throws IOException {
-    return readFirstRecord(FileNames.segment(number))
+    return RecordCodec.readFirstRecord(disk, FileNames.segment(number))
         .map(record -> record instanceof LogRecord.Header header ? header : null);
   }
 
-  private Optional<LogRecord> readFirstRecord(String name) throws IOException {
-    try (DiskFile file = disk.open(name)) {
-      Optional<ByteBuffer> frame = RecordCodec.readFirstFrame(file);
-      return frame.isEmpty() ? Optional.empty() : RecordCodec.decode(frame.get(), 0);
-    }
-  }
+  
 
   private void checkOwner(String name, LogRecord.Header header) throws LogRefusedException {
     check(header.identity());

@@ -5,6 +5,7 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.SnapshotPoint;
+import io.mq.node.storage.disk.Disk;
 import io.mq.node.storage.disk.DiskFile;
 import io.mq.shared.id.LogIndex;
 import io.mq.shared.id.NodeId;
@@ -58,6 +59,14 @@ public final class RecordCodec {
       return Optional.empty();
     }
     return Optional.of(file.read(0, Frame.sizeAt(head, 0)));
+  }
+
+  /** Reads the first record of a file. Returns empty if it is not intact. */
+  public static Optional<LogRecord> readFirstRecord(Disk disk, String name) throws IOException {
+    try (DiskFile file = disk.open(name)) {
+      Optional<ByteBuffer> frame = readFirstFrame(file);
+      return frame.isEmpty() ? Optional.empty() : decode(frame.get(), 0);
+    }
   }
 
   static ByteBuffer encode(LogRecord record) {

@@ -30,7 +30,7 @@ final class SegmentList {
       highestIndexes.put(each.number(), each.last());
       stored.put(
           each.number(),
-          new StoredFile(FileNames.segment(each.number()), each.tail().end(), each.sizeBytes()));
+          new StoredFile(each.name(), each.tail().end(), each.sizeBytes()));
     }
   }
 

@@ -165,9 +165,7 @@ public final class SegmentScanner {
 
   private Attempt readBatch() throws LogRefusedException {
     Optional<LogRecord> fence =
-        bytes.limit() - position < RecordCodec.FENCE_BYTES
-            ? Optional.empty()
-            : RecordCodec.fenceAt(bytes, position, salt);
+        RecordCodec.fenceAt(bytes, position, salt);
     if (fence.isEmpty() || !(fence.get() instanceof LogRecord.Batch batch)) {
       return new Attempt.Incomplete(Optional.empty(), position, "the start of a batch is damaged");
     }

@@ -42,10 +42,7 @@ public final class SmallFile {
       if (file.size() > MAX_BYTES) {
         return Optional.empty();
       }
-      ByteBuffer frame = file.read(0, (int) file.size());
-      return Frame.isValidAt(frame, 0) && Frame.typeAt(frame, 0) == type
-          ? Optional.of(Frame.payloadAt(frame, 0))
-          : Optional.empty();
+      return Frame.payloadOf(file.read(0, (int) file.size()), type);
     }
   }
 

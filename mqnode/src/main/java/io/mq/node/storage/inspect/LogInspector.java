@@ -4,7 +4,6 @@ import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.SnapshotPoint;
 import io.mq.node.storage.Damage;
-import io.mq.node.storage.FileNames;
 import io.mq.node.storage.FrameCheck;
 import io.mq.node.storage.Identity;
 import io.mq.node.storage.LogContents;
@@ -47,7 +46,7 @@ public final class LogInspector {
    */
   public record Report(
       Identity identity,
-      List<Segment> segments,
+      List<LogContents.Segment> segments,
       HardState hardState,
       boolean hardStateCertain,
       Optional<SnapshotPoint> mark,
@@ -57,14 +56,6 @@ public final class LogInspector {
       List<Damage> damages,
       Optional<String> underRepair,
       List<String> setAside) {
-
-    /**
-     * A segment file of the log.
-     *
-     * @param last the highest index ever written to it, zero if it has no entries
-     */
-    public record Segment(
-        String name, long usedBytes, long sizeBytes, long lastBatch, LogIndex last) {}
 
     /** Returns true if nothing that was made durable is damaged or missing. */
     public boolean isIntact() {
@@ -132,7 +123,7 @@ public final class LogInspector {
     damages.addAll(others);
     return new Report(
         read.owner().identity(),
-        contents.segments.stream().map(LogInspector::segment).toList(),
+        List.copyOf(contents.segments),
         contents.hardState,
         contents.hardStateCertain,
         contents.markIfAny(),
@@ -157,25 +148,16 @@ public final class LogInspector {
     return damages;
   }
 
-  private static Report.Segment segment(LogContents.Segment segment) {
-    return new Report.Segment(
-        FileNames.segment(segment.number()),
-        segment.tail().end(),
-        segment.sizeBytes(),
-        segment.tail().lastBatch(),
-        segment.last());
-  }
-
   private void print(Report report) {
     out.println("directory of " + report.identity());
-    for (Report.Segment segment : report.segments()) {
+    for (LogContents.Segment segment : report.segments()) {
       out.printf(
           Locale.ROOT,
           "%s: %d of %d bytes used, batches up to %d, %s%n",
           segment.name(),
-          segment.usedBytes(),
+          segment.tail().end(),
           segment.sizeBytes(),
-          segment.lastBatch(),
+          segment.tail().lastBatch(),
           segment.last().equals(LogIndex.ZERO) ? "no entries" : "entries up to " + segment.last());
     }
     out.println(describe(report.hardState()) + (report.hardStateCertain() ? "" : " (or later)"));

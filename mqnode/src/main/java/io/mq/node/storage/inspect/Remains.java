@@ -71,12 +71,8 @@ public final class Remains {
   }
 
   private void readOwner(String name) throws IOException {
-    Optional<ByteBuffer> frame;
-    try (DiskFile file = disk.open(name)) {
-      frame = RecordCodec.readFirstFrame(file);
-    }
     LogRecord.Owner found =
-        switch (frame.isEmpty() ? null : RecordCodec.decode(frame.get(), 0).orElse(null)) {
+ switch (RecordCodec.readFirstRecord(disk, name).orElse(null)) {
           case LogRecord.Owner identity -> identity;
           case LogRecord.Header header -> new LogRecord.Owner(header.salt(), header.identity());
           case null, default -> null;

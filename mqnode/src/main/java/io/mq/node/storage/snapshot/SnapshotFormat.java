@@ -44,18 +44,14 @@ public final class SnapshotFormat {
 
   public static Optional<Header> readHeader(DiskFile file) throws IOException {
     Optional<ByteBuffer> first = RecordCodec.readFirstFrame(file);
-    if (first.isEmpty()) {
+    ByteBuffer payload = first.flatMap(frame -> Frame.payloadOf(frame, HEADER)).orElse(null);
+    if (payload == null) {
       return Optional.empty();
     }
-    ByteBuffer frame = first.get();
-    if (!Frame.isValidAt(frame, 0) || Frame.typeAt(frame, 0) != HEADER) {
-      return Optional.empty();
-    }
-    ByteBuffer payload = Frame.payloadAt(frame, 0);
     try {
       LogRecord.Owner owner = RecordCodec.getOwner(payload);
       SnapshotPoint point = SnapshotPoint.decode(payload);
-      return Optional.of(new Header(owner, point, KeptFile.get(payload), frame.limit()));
+      return Optional.of(new Header(owner, point, KeptFile.get(payload), first.get().limit()));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return Optional.empty();
     }
@@ -89,11 +85,7 @@ public final class SnapshotFormat {
       return Optional.empty();
     }
     ByteBuffer frame = file.read(file.size() - END_BYTES, END_BYTES);
-    if (!Frame.isValidAt(frame, 0) || Frame.typeAt(frame, 0) != END) {
-      return Optional.empty();
-    }
-    ByteBuffer payload = Frame.payloadAt(frame, 0);
-    return Optional.of(new End(payload.getLong(), payload.getInt()));
+    return Frame.payloadOf(frame, END).map(in -> new End(in.getLong(), in.getInt()));
   }
 
   /** Returns the size of a complete file. */
