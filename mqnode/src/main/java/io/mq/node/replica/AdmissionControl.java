@@ -106,9 +106,7 @@ final class AdmissionControl {
         && command.bare() instanceof Command.Put put
         && !limits.hasRoomForIds(put, queues)) {
       return Optional.of(
-          new Answer.Failed(
-              ErrorCode.QUEUES_FULL,
-              Optional.empty(),
+          Answer.failed(ErrorCode.QUEUES_FULL,
               "the deduplication ids of the last five minutes have reached their memory limit; put"
                   + " more slowly, or restart the nodes with a larger heap"));
     }
@@ -119,9 +117,7 @@ final class AdmissionControl {
     if (command.bare() instanceof Command.Put) {
       long bytes = queues.maxGrowthBytes(command, _ -> List.of());
       if (bytes > limits.maxPutBytes()) {
-        return new Answer.Failed(
-            ErrorCode.TOO_LARGE,
-            Optional.empty(),
+        return Answer.failed(ErrorCode.TOO_LARGE,
             "with its copies, this put may take "
                 + (bytes >> 10)
                 + " KiB of memory, and the queues have "

@@ -42,6 +42,11 @@ public sealed interface Answer {
     return new Failed(code, Optional.empty());
   }
 
+  /** Returns such a failure with a reason for the user. */
+  static Answer failed(ErrorCode code, String reason) {
+    return new Failed(code, Optional.empty(), reason);
+  }
+
   /** Returns the failure of a node that is not the leader. */
   static Answer notLeader(Optional<NodeId> leader) {
     return new Failed(leader.isPresent() ? ErrorCode.NOT_LEADER : ErrorCode.NO_LEADER, leader);

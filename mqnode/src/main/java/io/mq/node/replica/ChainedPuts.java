@@ -56,7 +56,7 @@ final class ChainedPuts {
         each.run().run();
       } else if (earlier.isPresent() || tick >= each.deadlineTick()) {
         String why = "the request " + each.put().after() + " of the session has not succeeded";
-        each.client().accept(new Answer.Failed(ErrorCode.BUSY, Optional.empty(), why));
+        each.client().accept(Answer.failed(ErrorCode.BUSY, why));
       } else {
         held.add(each);
       }

@@ -29,9 +29,7 @@ import java.util.function.Consumer;
 final class Deliveries {
 
   private static final Answer UNREADABLE =
-      new Answer.Failed(
-          ErrorCode.OUTCOME_UNKNOWN,
-          Optional.empty(),
+      Answer.failed(ErrorCode.OUTCOME_UNKNOWN,
           "a message is in a damaged file, and no other node has sent it in time; see mqctl"
               + " explain");
 

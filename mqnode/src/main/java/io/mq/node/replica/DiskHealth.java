@@ -136,16 +136,11 @@ final class DiskHealth {
    * this node cannot deliver, although others could.
    */
   Optional<Answer> rejection(Command command, QueueState queues) {
-    return inMessages
-        .filter(_ -> queues.maxDeliveredBytes(command) > 0)
-        .map(
-            damage ->
-                new Answer.Failed(
-                    ErrorCode.BUSY,
-                    Optional.empty(),
-                    "this node delivers no messages until another one has repaired "
-                        + damage.file()
-                        + "; try again"));
+    if (inMessages.isEmpty() || queues.maxDeliveredBytes(command) <= 0) {
+      return Optional.empty();
+    }
+    String why = "this node delivers no messages until another one has repaired ";
+    return Optional.of(Answer.failed(ErrorCode.BUSY, why + inMessages.get().file() + "; try again"));
   }
 
   private void received(NodeId from, RepairMessage message) {

@@ -102,9 +102,7 @@ final class FormatUpgrade {
     String remedy =
         lacking.stream().anyMatch(newest::containsKey) ? "upgrade " : "start or upgrade ";
     return Optional.of(
-        new Answer.Failed(
-            ErrorCode.NOT_UPGRADED,
-            Optional.empty(),
+        Answer.failed(ErrorCode.NOT_UPGRADED,
             feature.name()
                 + " can be used when all nodes run the new version of mq; "
                 + (lacking.isEmpty() ? "try again in a second" : remedy + names(lacking))));

@@ -76,7 +76,7 @@ final class RequestRouting {
             divergence ->
                 leaderElsewhere().isPresent()
                     ? Answer.notLeader(leaderElsewhere())
-                    : new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), divergence.text()));
+                    : Answer.failed(ErrorCode.NO_LEADER, divergence.text()));
   }
 
   private Optional<NodeId> leaderElsewhere() {
@@ -103,7 +103,7 @@ final class RequestRouting {
     } else if (standing.awaitsOrder()) {
       // No election is coming, and a client that gave up on a held request would not learn why.
       client.accept(
-          new Answer.Failed(ErrorCode.NO_LEADER, Optional.empty(), ReplicaStatus.AWAITS_ORDER));
+          Answer.failed(ErrorCode.NO_LEADER, ReplicaStatus.AWAITS_ORDER));
     } else {
       held.add(tick + electionTicks, retry, client);
     }
