@@ -5,7 +5,7 @@
  *
  * <p>A new kind of evidence is a record that implements {@code Observation}. Code that takes part
  * in the run adds it to the {@code EvidenceLog} of {@code chaos.store}; what has to be fetched from
- * the system needs a {@code Witness} in {@code chaos.drive.watch}. Evidence states facts, and
+ * the system needs a method in {@code Witnesses} of {@code chaos.drive.watch}. Evidence states facts, and
  * leaves judging to {@code chaos.judge}.
  *
  * <p>Import rule: values of the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os} and {@code

@@ -117,8 +117,8 @@ public final class FaultWords {
     return kind.has(Impact.RESTARTS) && kind.effect().isEmpty() ? "start" : "heal";
   }
 
-  /** Returns the fault of this name if it works, or else the most similar one that does. */
-  public static Optional<FaultKind> nearest(String name, Predicate<FaultKind> works) {
+  /** Returns this name if its fault works, or else that of the most similar one that does. */
+  private static Optional<String> nearest(String name, Predicate<FaultKind> works) {
     FaultKind wanted = FaultNames.find(name).orElseThrow();
     String plainest =
         wanted.has(Impact.RESTARTS) ? "kill" : wanted.has(Impact.LINKS) ? "isolate" : "pause";
@@ -126,14 +126,15 @@ public final class FaultWords {
     return Stream.of(name, standIn, plainest, "isolate", "pause", "kill")
         .flatMap(each -> FaultNames.find(each).stream())
         .filter(works)
-        .findFirst();
+        .findFirst()
+        .map(kind -> shown(name, kind));
   }
 
   /** Returns the faults that work and are nearest to what was typed; none for an ending. */
   public static List<String> suggestions(String typed, Predicate<FaultKind> works) {
     return corrected(typed).stream()
         .flatMap(word -> fault(word).stream())
-        .flatMap(name -> nearest(name, works).map(kind -> shown(name, kind)).stream())
+        .flatMap(name -> nearest(name, works).stream())
         .distinct()
         .toList();
   }

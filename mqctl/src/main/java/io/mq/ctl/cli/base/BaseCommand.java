@@ -1,5 +1,9 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.chaos.drive.adapters.Systems;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cli.output.Printer;
 import io.mq.ctl.cli.output.ReaderWatch;
 import io.mq.ctl.cli.output.StandardStream;
@@ -402,6 +406,19 @@ public abstract class BaseCommand implements Callable<Integer> {
     opened = Optional.of(cluster.folder());
     nodeNames = Containers.names(cluster.folder());
     return cluster;
+  }
+
+  /** Describes that cluster without acting on it, or the default of cluster up if none exists. */
+  protected final Traits clusterTraits() {
+    try {
+      Cluster cluster = context().clusters().open(context().clusters().home().choose(clusterName()));
+      try (SystemUnderTest system = Systems.open(cluster, QueueWorkload.QUEUE)) {
+        return system.traits();
+      }
+    } catch (ClusterException e) {
+      // The next command reports what is wrong with the cluster.
+      return Systems.traits(3, Optional.empty(), QueueWorkload.QUEUE);
+    }
   }
 
   /** Returns whether this command needs a cluster, names none, and there is none at all. */

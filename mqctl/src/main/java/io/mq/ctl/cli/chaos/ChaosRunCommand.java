@@ -15,7 +15,6 @@ import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.Workload;
 import io.mq.ctl.checker.workload.Workload.Feature;
-import io.mq.ctl.cli.base.CurrentCluster;
 import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
@@ -208,7 +207,7 @@ final class ChaosRunCommand extends JudgingCommand implements Destructive {
 
   private Traits traits(Choices choices) {
     return switch (choices.system) {
-      case Subject.Selected _, Subject.OfJunit _ -> CurrentCluster.of(spec).traits();
+      case Subject.Selected _, Subject.OfJunit _ -> clusterTraits();
       case Subject.Maelstrom _ -> MaelstromSystem.traits(3);
       case Subject.Mqnodes _, Subject.FromFile _ ->
           ChaosLauncher.traitsForAimedFaults(choices.trial(runs, name));

@@ -119,25 +119,25 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
             time.millis(),
             this::note);
     Path small = folder.path().resolve("schedule-small.yaml");
-    ScheduleShrinker.Result result;
+    int failures;
     try (ShutdownGuard _ = new ShutdownGuard();
         SharedImages _ = new SharedImages()) {
       try {
-        result = shrinker.shrink(repeat);
+        failures = shrinker.shrink(repeat);
       } catch (InterruptedException e) {
         LocalFiles.writeResult(small, ScheduleFile.write(shrinker.smallest()));
         note("Interrupted; " + small + " has the smallest failing schedule so far.");
         throw e;
       }
     }
-    LocalFiles.writeResult(small, ScheduleFile.write(result.schedule()));
-    if (result.schedule().faults().isEmpty()) {
+    LocalFiles.writeResult(small, ScheduleFile.write(shrinker.smallest()));
+    if (shrinker.smallest().faults().isEmpty()) {
       note("No fault is needed: the violation appears without any.");
     }
     Map<String, Object> record = new LinkedHashMap<>();
     record.put("faults_before", failing.faults().size());
-    record.put("faults_left", result.schedule().faults().size());
-    record.put("failed", result.failures() + " of " + result.runs() + " runs");
+    record.put("faults_left", shrinker.smallest().faults().size());
+    record.put("failed", failures + " of " + repeat + " runs");
     record.put("schedule", small.toString());
     record.put("again", spec.command(small.toString()));
     printer().record(record);

@@ -3,7 +3,6 @@ package io.mq.ctl.cli.help;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.cli.base.BaseCommand;
-import io.mq.ctl.cli.base.CurrentCluster;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.UnknownCommand;
 import io.mq.ctl.cluster.script.Keywords;
@@ -61,7 +60,7 @@ public final class HelpCommand extends BaseCommand {
   }
 
   private void printFaults() {
-    SupportedFaults supported = new SupportedFaults(CurrentCluster.of(spec).traits());
+    SupportedFaults supported = new SupportedFaults(clusterTraits());
     for (boolean works : List.of(true, false)) {
       out().println(works ? "Faults that work on this cluster:" : "Faults for other clusters:");
       FaultCatalog.scheduled().stream()

@@ -15,8 +15,6 @@ import io.mq.ctl.chaos.drive.trial.Site.Use;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
-import io.mq.ctl.chaos.drive.watch.Witness;
-import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.judge.FaultTrail;
 import io.mq.ctl.chaos.store.RunFolder;
@@ -87,10 +85,8 @@ public final class Testbed implements AutoCloseable {
   }
 
   private RunResult recordAndJudge(Trial trial, Use use, Consumer<String> log) throws IOException {
-    List<Witness> witnesses = new ArrayList<>(Witnesses.ALL);
     if (use.countsPoints()) {
       system.points().ifPresent(NodePoints::count);
-      witnesses.add(Witnesses::points);
     }
     Schedule schedule = draw(trial, system.traits());
     Optional<TestHost> testHost = tests.map(TestHost.class::cast);
@@ -100,7 +96,7 @@ public final class Testbed implements AutoCloseable {
     Site site = new Site(system, testHost, isShared, isUnharmed, use);
     isUnharmed &= schedule.faults().isEmpty();
     wasUsed = true;
-    RunFolder folder = ChaosRun.record(trial, schedule, site, witnesses, log);
+    RunFolder folder = ChaosRun.record(trial, schedule, site, log);
     List<String> variables =
         variablesByTests.computeIfAbsent(trial.driver().tests(), _ -> usedVariables(trial, texts));
     List<String> needed =

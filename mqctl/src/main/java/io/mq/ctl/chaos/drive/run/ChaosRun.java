@@ -20,7 +20,6 @@ import io.mq.ctl.chaos.drive.watch.BugWatch;
 import io.mq.ctl.chaos.drive.watch.ExitWatch;
 import io.mq.ctl.chaos.drive.watch.LogTimes;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
-import io.mq.ctl.chaos.drive.watch.Witness;
 import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Recovery;
@@ -139,7 +138,7 @@ public final class ChaosRun {
    * @throws IOException if the folder cannot be written
    */
   public static RunFolder record(
-      Trial trial, Schedule schedule, Site site, List<Witness> witnesses, Consumer<String> log)
+      Trial trial, Schedule schedule, Site site, Consumer<String> log)
       throws IOException {
     long seed = schedule.seed().orElse(1);
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
@@ -187,7 +186,10 @@ public final class ChaosRun {
           monitor.finish();
           comparisons = raft.finish();
           monitor.breaches().forEach(evidence::add);
-          witnesses.forEach(witness -> witness.report(system, clock, evidence));
+          Witnesses.report(system, clock, evidence);
+          if (site.use().countsPoints()) {
+            Witnesses.points(system, clock, evidence);
+          }
         }
         logTimes.save(folder, system.keepLogs(folder.logs()));
         chaos.recordErrors(folder);

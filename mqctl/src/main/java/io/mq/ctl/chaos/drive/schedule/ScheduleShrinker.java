@@ -17,9 +17,6 @@ public final class ScheduleShrinker {
     boolean fails(Schedule schedule) throws Exception;
   }
 
-  /** The smallest failing schedule, which failed in {@code failures} of {@code runs} final runs. */
-  public record Result(Schedule schedule, int failures, int runs) {}
-
   private final Trial trial;
   private final int tries;
   private final long endNanos;
@@ -41,8 +38,8 @@ public final class ScheduleShrinker {
     this.log = log;
   }
 
-  /** Shrinks the schedule, then runs the result {@code runs} times. */
-  public Result shrink(int runs) throws Exception {
+  /** Shrinks the schedule, and returns how many of {@code runs} further runs of it fail. */
+  public int shrink(int runs) throws Exception {
     Schedule original = smallest;
     if (!original.faults().isEmpty() && fails(original.withFaults(List.of()))) {
       smallest = original.withFaults(List.of());
@@ -57,7 +54,7 @@ public final class ScheduleShrinker {
     for (int i = 0; i < runs; i++) {
       failures += trial.fails(smallest) ? 1 : 0;
     }
-    return new Result(smallest, failures, runs);
+    return failures;
   }
 
   /** Returns the smallest schedule that has failed so far. */

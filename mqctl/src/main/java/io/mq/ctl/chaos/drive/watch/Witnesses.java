@@ -29,18 +29,21 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** Asks a system what has happened in a run. Each question is a {@link Witness}. */
+/** Asks a system what has happened in a run. A cluster may have served earlier runs. */
 public final class Witnesses {
-
-  /** Those that every run asks. */
-  public static final List<Witness> ALL =
-      List.of(Witnesses::nodes, Witnesses::disks, Witnesses::clocks, Witnesses::talks);
 
   private Witnesses() {}
 
-  /** Reports the nodes that have exited or do not answer. */
-  private static void nodes(SystemUnderTest system, RunClock clock, EvidenceLog log) {
+  /**
+   * Adds what has happened since the start of the run, once the system has had its time to recover.
+   *
+   * @param clock converts the times of the system to those of the run
+   */
+  public static void report(SystemUnderTest system, RunClock clock, EvidenceLog log) {
     missing(system, clock).forEach(log::add);
+    disks(system, clock, log);
+    clocks(system, clock, log);
+    talks(system, clock, log);
   }
 
   /** Returns the nodes that are not up now. */

@@ -13,12 +13,11 @@ import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
-import io.mq.ctl.chaos.drive.watch.Witness;
-import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Rule;
 import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
+import io.mq.ctl.chaos.store.EvidenceLog;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.support.finding.Status;
@@ -54,15 +53,15 @@ class SeamsTest {
   @Test
   void a_new_rule_judges_new_evidence_from_the_folder_alone() throws IOException {
     FakeSystem system = new FakeSystem(true);
-    List<Witness> witnesses =
-        Stream.concat(Witnesses.ALL.stream(), Stream.of(new SizeWitness())).toList();
     RunFolder recorded =
         ChaosRun.record(
             trial(),
             Testbed.draw(trial(), system.traits()),
             new Site(system, Optional.empty(), false, true, Site.Use.plain(new UsualErrors())),
-            witnesses,
             _ -> {});
+    try (EvidenceLog evidence = new EvidenceLog(recorded)) {
+      evidence.add(new SizeRule.ClusterSize(0, system.nodes().size()));
+    }
     RunFolder moved = new RunFolder(Files.move(recorded.path(), runs.resolve("elsewhere")));
 
     Facts facts = RunResult.judge(moved).verdict().facts();

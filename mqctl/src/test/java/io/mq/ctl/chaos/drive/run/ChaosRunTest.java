@@ -21,7 +21,6 @@ import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.drive.trial.Trial.Limits;
 import io.mq.ctl.chaos.drive.trial.Trial.Patience;
 import io.mq.ctl.chaos.drive.watch.UsualErrors;
-import io.mq.ctl.chaos.drive.watch.Witnesses;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.FaultInjected;
 import io.mq.ctl.chaos.faults.PlannedFault;
@@ -92,7 +91,7 @@ class ChaosRunTest {
             folder,
             "test");
     Site site = shared(system);
-    return RunResult.judge(ChaosRun.record(trial, schedule, site, Witnesses.ALL, log::add));
+    return RunResult.judge(ChaosRun.record(trial, schedule, site, log::add));
   }
 
   private RunResult interruptWhen(
@@ -461,7 +460,7 @@ class ChaosRunTest {
         new Schedule(
             OptionalLong.of(1), 30, List.of(CUT, KILL, PlannedFault.at(20, "pause", "n2", 5)));
 
-    ScheduleShrinker.Result small =
+    ScheduleShrinker shrinker =
         new ScheduleShrinker(
                 schedule,
                 candidate ->
@@ -471,10 +470,10 @@ class ChaosRunTest {
                         .contains("LOST"),
                 1,
                 HOUR_MILLIS,
-                log::add)
-            .shrink(1);
+                log::add);
 
-    assertEquals(List.of(KILL), small.schedule().faults());
+    assertEquals(1, shrinker.shrink(1));
+    assertEquals(List.of(KILL), shrinker.smallest().faults());
   }
 
   @Test
@@ -511,7 +510,7 @@ class ChaosRunTest {
     Site site = shared(new FakeSystem(true, Bug.N1_DOES_NOT_START_AGAIN));
 
     RunVerdict verdict =
-        RunResult.judge(ChaosRun.record(trial, schedule, site, Witnesses.ALL, log::add)).verdict();
+        RunResult.judge(ChaosRun.record(trial, schedule, site, log::add)).verdict();
 
     assertEquals(
         Symptom.Kind.WRONG_RESULT, new VerdictText(verdict).symptom().orElseThrow().kind());

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.run.RunSpec;
-import io.mq.ctl.chaos.drive.schedule.ScheduleShrinker.Result;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.store.RunFolder;
 import java.nio.file.Files;
@@ -43,18 +42,20 @@ class ScheduleShrinkerTest {
             PATIENT,
             _ -> {});
 
-    Result result = shrinker.shrink(4);
+    int failures = shrinker.shrink(4);
 
-    assertEquals(List.of("n3", "n8"), victims(result.schedule()));
-    assertEquals(4, result.failures());
-    assertEquals(60_000, result.schedule().durationMillis());
+    assertEquals(List.of("n3", "n8"), victims(shrinker.smallest()));
+    assertEquals(4, failures);
+    assertEquals(60_000, shrinker.smallest().durationMillis());
   }
 
   @Test
   void removes_all_faults_if_runs_fail_without() throws Exception {
-    Result result = new ScheduleShrinker(TEN, _ -> true, 1, PATIENT, _ -> {}).shrink(2);
+    ScheduleShrinker shrinker = new ScheduleShrinker(TEN, _ -> true, 1, PATIENT, _ -> {});
 
-    assertTrue(result.schedule().faults().isEmpty());
+    assertEquals(2, shrinker.shrink(2));
+
+    assertTrue(shrinker.smallest().faults().isEmpty());
   }
 
   @Test
@@ -71,18 +72,20 @@ class ScheduleShrinkerTest {
             PATIENT,
             _ -> {});
 
-    Result result = shrinker.shrink(6);
+    int failures = shrinker.shrink(6);
 
-    assertEquals(List.of("n5"), victims(result.schedule()));
-    assertEquals(3, result.failures());
+    assertEquals(List.of("n5"), victims(shrinker.smallest()));
+    assertEquals(3, failures);
   }
 
   @Test
   void measures_only_the_rate_without_time() throws Exception {
-    Result result = new ScheduleShrinker(TEN, _ -> true, 2, 0, _ -> {}).shrink(1);
+    ScheduleShrinker shrinker = new ScheduleShrinker(TEN, _ -> true, 2, 0, _ -> {});
 
-    assertEquals(TEN, result.schedule());
-    assertEquals(1, result.failures());
+    int failures = shrinker.shrink(1);
+
+    assertEquals(TEN, shrinker.smallest());
+    assertEquals(1, failures);
   }
 
   @Test
