@@ -46,18 +46,18 @@ public final class ExplainCommand extends BaseCommand {
     Map<NodeId, List<FaultView>> active = Faults.list(state).succeeded();
     Vocabulary words = Vocabulary.of(state);
     Diagnosis diagnosis = Diagnosis.of(health, active, words, wiped(cluster, health));
+    List<String> reasons = new ArrayList<>(diagnosis.reasons());
+    for (FaultSummary fault : FaultSummary.of(active, state.nodeIds())) {
+      reasons.add(
+          "The fault \"%s\" ends in %s; mqctl heal clears it."
+              .formatted(
+                  words.names().in(fault.text()), Durations.readable(fault.remainingMillis())));
+    }
     if (isTable()) {
-      List<String> reasons = new ArrayList<>(diagnosis.reasonsWithout(active, words));
-      for (FaultSummary fault : FaultSummary.of(active, state.nodeIds())) {
-        reasons.add(
-            "The fault \"%s\" ends in %s; mqctl heal clears it."
-                .formatted(
-                    words.names().in(fault.text()), Durations.readable(fault.remainingMillis())));
-      }
       out().println(style().sentence(advising(diagnosis.verdict()), 0));
       reasons.forEach(reason -> out().println("- " + style().sentence(advising(reason), 2)));
     } else {
-      printer().record(Json.fields(diagnosis));
+      printer().record(Json.fields(new Diagnosis(diagnosis.serves(), diagnosis.verdict(), reasons)));
     }
     return diagnosis.serves() ? ExitCode.OK : ExitCode.UNREACHABLE;
   }

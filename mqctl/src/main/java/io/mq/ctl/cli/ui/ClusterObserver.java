@@ -218,7 +218,6 @@ final class ClusterObserver implements AutoCloseable {
 
   private Map<String, Object> summary(Observation found, List<NodeId> ids, Instant now) {
     Diagnosis diagnosis = Diagnosis.of(found.health(), found.faults(), words);
-    List<String> reasons = diagnosis.reasonsWithout(found.faults(), words);
     ClusterState state = cluster.get();
     return Json.object(
         "cluster",
@@ -240,7 +239,7 @@ final class ClusterObserver implements AutoCloseable {
         "verdict",
         diagnosis.verdict(),
         "reasons",
-        reasons,
+        diagnosis.reasons(),
         "faultMillis",
         faultMillis(found.faults(), ids),
         "puts",

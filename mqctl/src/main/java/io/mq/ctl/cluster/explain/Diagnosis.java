@@ -25,7 +25,8 @@ import java.util.stream.Stream;
  *
  * @param serves whether there is a leader that can commit
  * @param verdict the conclusion in one sentence
- * @param reasons sentences that explain it, the most important first
+ * @param reasons sentences that explain it, the most important first. They leave out the list
+ *     of active faults, which each view shows in its own way
  */
 public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
@@ -58,14 +59,6 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         found.serves, words.names().in(found.verdict), words.names().in(found.reasons));
   }
 
-  /** Returns the reasons without those that describe these faults, for a view that has its own. */
-  public List<String> reasonsWithout(Map<NodeId, List<FaultView>> faults, Vocabulary words) {
-    List<String> rest = new ArrayList<>(reasons);
-    faults.forEach(
-        (node, all) -> all.forEach(fault -> rest.remove(words.names().in(reason(node, fault)))));
-    return rest;
-  }
-
   /** Returns a diagnosis of a few short sentences, for an error or a note on a wait. */
   public static Diagnosis brief(
       ClusterHealth health, Map<NodeId, List<FaultView>> faults, Vocabulary words) {
@@ -85,16 +78,6 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
   private static String names(Collection<NodeId> nodes) {
     return NodeNames.join(" ", nodes);
-  }
-
-  /** Returns the reason for a fault in force. */
-  private static String reason(NodeId node, FaultView fault) {
-    return "%s has fault %s: %s, for another %s s; mqctl heal clears it."
-        .formatted(
-            node,
-            fault.id(),
-            fault.spec().describe(),
-            Math.ceilDiv(fault.remainingMillis(), 1_000L));
   }
 
   private static final class Reasoning {
@@ -387,7 +370,6 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
           }
         }
       }
-      faults.forEach((node, active) -> active.forEach(fault -> reasons.add(reason(node, fault))));
     }
 
     /** Finds peers that a node cannot reach, and expects at another address than they have. */
