@@ -5,13 +5,13 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.mq.ctl.os.sidecar.Tcp;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -29,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 public final class FreePorts {
 
   private static final int LOWEST = 10_000;
-  private static final int CONNECT_MILLIS = 300;
   private static final long LOCK_MILLIS = 2_000;
   private static final long POLL_MILLIS = 5;
   private static final int USUAL_EPHEMERAL_START = 32_768;
@@ -107,12 +106,7 @@ public final class FreePorts {
 
   /** Returns true if a connection to the port succeeds. */
   public static boolean isListening(String ip, int port) {
-    try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(InetAddress.getByName(ip), port), CONNECT_MILLIS);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
+    return Tcp.accepts(new InetSocketAddress(ip, port));
   }
 
   /**

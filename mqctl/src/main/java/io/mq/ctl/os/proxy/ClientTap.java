@@ -2,15 +2,15 @@ package io.mq.ctl.os.proxy;
 
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.ContactLog;
+import io.mq.ctl.os.sidecar.Tcp.Listener;
+import io.mq.ctl.os.sidecar.Tcp;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -29,8 +29,6 @@ public final class ClientTap implements AutoCloseable {
   private static final int MAX_CONNECTIONS = 4_096;
   private static final int MAX_CLOSURES = 100;
   private static final int CONNECT_MILLIS = 30_000;
-  private static final int PROBE_MILLIS = 200;
-  private static final int BUFFER_BYTES = 16 * 1024;
 
   private record Closure(long fromMillis, long toMillis) {}
 
@@ -61,16 +59,6 @@ public final class ClientTap implements AutoCloseable {
     }
   }
 
-  /** Returns true if a port accepts connections. */
-  public static boolean accepts(InetSocketAddress address) {
-    try (Socket probe = new Socket()) {
-      probe.connect(address, PROBE_MILLIS);
-      return true;
-    } catch (IOException e) {
-      return false;
-    }
-  }
-
   public int port() {
     return placeholder.getLocalPort();
   }
@@ -85,7 +73,12 @@ public final class ClientTap implements AutoCloseable {
       throw e;
     }
     server = opened;
-    Thread.ofVirtual().name("tap " + node).start(() -> accept(opened));
+    Thread.ofVirtual().name("tap " + node).start(() -> Tcp.serve(opened, slots, this::accept));
+  }
+
+  private Runnable accept(Socket test) {
+    ContactLog.Flow flow = log.open(node, target.getPort());
+    return () -> forward(test, flow);
   }
 
   /** Closes or opens the port as the node has, given whether its process exists. */
@@ -93,7 +86,7 @@ public final class ClientTap implements AutoCloseable {
     try {
       if (!isRunning) {
         refuse();
-      } else if (server.isClosed() && !placeholder.isClosed() && accepts(target)) {
+      } else if (server.isClosed() && !placeholder.isClosed() && Tcp.accepts(target)) {
         listen();
         closures.addLast(new Closure(closedMillis, System.currentTimeMillis()));
         if (closures.size() > MAX_CLOSURES) {
@@ -124,26 +117,12 @@ public final class ClientTap implements AutoCloseable {
         .toList();
   }
 
-  private void accept(ServerSocket listening) {
-    while (!listening.isClosed()) {
-      slots.acquireUninterruptibly();
-      try {
-        Socket test = listening.accept();
-        ContactLog.Flow flow = log.open(node, target.getPort());
-        Thread.ofVirtual().start(() -> forward(test, flow));
-      } catch (IOException e) {
-        slots.release();
-      }
-    }
-  }
-
   private void forward(Socket test, ContactLog.Flow flow) {
     try (test;
         Socket toNode = new Socket()) {
       // Until both directions have ended in order, closing resets the connection.
       test.setSoLinger(true, 0);
       connect(toNode, flow);
-      toNode.setSoLinger(true, 0);
       Consumer<Supplier<String>> onRequest =
           data -> {
             if (!flow.asked()) {
@@ -156,16 +135,10 @@ public final class ClientTap implements AutoCloseable {
             flow.answered();
             flow.received(data);
           };
-      Thread requests =
-          Thread.ofVirtual().start(() -> copy(test, toNode, onRequest, _ -> flow.closedByTest()));
-      copy(toNode, test, onAnswer, flow::end);
-      requests.join();
-      test.setSoLinger(false, 0);
-      toNode.setSoLinger(false, 0);
+      // Each piece is recorded before it is passed on, so that no test can be quicker.
+      Tcp.forward(test, toNode, new Listener(onRequest, _ -> flow.closedByTest()), new Listener(onAnswer, flow::end));
     } catch (IOException | InterruptedException e) {
       flow.end(Contact.End.BROKEN);
-    } finally {
-      slots.release();
     }
   }
 
@@ -176,31 +149,6 @@ public final class ClientTap implements AutoCloseable {
     } catch (ConnectException e) {
       refuse();
       throw e;
-    }
-  }
-
-  /** Records each piece and the end before it passes them on, so that no test can be quicker. */
-  private static void copy(
-      Socket from, Socket to, Consumer<Supplier<String>> onData, Consumer<Contact.End> onEnd) {
-    byte[] buffer = new byte[BUFFER_BYTES];
-    try {
-      to.setTcpNoDelay(true);
-      InputStream in = from.getInputStream();
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        int length = count;
-        onData.accept(() -> new String(buffer, 0, length, StandardCharsets.ISO_8859_1));
-        to.getOutputStream().write(buffer, 0, count);
-      }
-      onEnd.accept(Contact.End.BY_NODE);
-      to.shutdownOutput();
-    } catch (IOException | UncheckedIOException e) {
-      onEnd.accept(Contact.End.BROKEN);
-      try (from;
-          to) {
-        // Closing both passes the failure to the other side, and ends the other direction.
-      } catch (IOException alreadyClosed) {
-        // Nothing is left to do.
-      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sandbox;
 
+import io.mq.ctl.os.sidecar.Tcp;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class NameServer implements Closeable {
     datagrams.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(ADDRESS);
     server.bind(ADDRESS);
     Thread.ofVirtual().name("dns").start(this::receive);
-    Thread.ofVirtual().name("dns over tcp").start(this::accept);
+    Thread.ofVirtual().name("dns over tcp").start(() -> Tcp.serve(server.socket(), slots, client -> () -> serve(client)));
   }
 
   private void receive() {
@@ -66,18 +67,6 @@ final class NameServer implements Closeable {
     }
   }
 
-  private void accept() {
-    while (server.isOpen()) {
-      slots.acquireUninterruptibly();
-      try {
-        Socket client = server.accept().socket();
-        Thread.ofVirtual().start(() -> serve(client));
-      } catch (IOException e) {
-        slots.release();
-      }
-    }
-  }
-
   private void serve(Socket client) {
     try (client) {
       client.setSoTimeout(IDLE_MILLIS);
@@ -91,8 +80,6 @@ final class NameServer implements Closeable {
       }
     } catch (IOException e) {
       // The client has ended the connection, or has nothing more to ask.
-    } finally {
-      slots.release();
     }
   }
 

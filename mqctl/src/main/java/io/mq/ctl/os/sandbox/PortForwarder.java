@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sandbox;
 
+import io.mq.ctl.os.sidecar.Tcp;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,7 +29,6 @@ final class PortForwarder implements Closeable {
   }
 
   private final ServerSocket server;
-  private final Semaphore slots = new Semaphore(MAX_CONNECTIONS);
   private final InetSocketAddress target;
   private final Inside sandbox;
 
@@ -48,23 +48,12 @@ final class PortForwarder implements Closeable {
       server.close();
       throw new IOException("cannot publish port " + port + ": " + e.getMessage(), e);
     }
-    Thread.ofVirtual().name("publish " + port).start(this::accept);
+    Semaphore slots = new Semaphore(MAX_CONNECTIONS);
+    Thread.ofVirtual().name("publish " + port).start(() -> Tcp.serve(server, slots, outside -> () -> forward(outside)));
   }
 
   InetSocketAddress address() {
     return new InetSocketAddress(server.getInetAddress(), server.getLocalPort());
-  }
-
-  private void accept() {
-    while (!server.isClosed()) {
-      slots.acquireUninterruptibly();
-      try {
-        Socket outside = server.accept();
-        Thread.ofVirtual().start(() -> forward(outside));
-      } catch (IOException e) {
-        slots.release();
-      }
-    }
   }
 
   private void forward(Socket outside) {
@@ -72,7 +61,10 @@ final class PortForwarder implements Closeable {
         Socket inside = sandbox.openSocket().socket()) {
       open.add(inside);
       try {
-        connect(outside, inside);
+        // Until both directions have ended in order, closing resets the connection.
+        outside.setSoLinger(true, 0);
+        inside.connect(target, CONNECT_TIMEOUT_MILLIS);
+        Tcp.forward(outside, inside, Tcp.Listener.NONE, Tcp.Listener.NONE);
       } finally {
         open.remove(inside);
       }
@@ -80,35 +72,6 @@ final class PortForwarder implements Closeable {
       // The node is down or cut off, or one side has reset the connection.
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } finally {
-      slots.release();
-    }
-  }
-
-  private void connect(Socket outside, Socket inside) throws IOException, InterruptedException {
-    // Until both directions have ended in order, closing resets the connection.
-    outside.setSoLinger(true, 0);
-    inside.connect(target, CONNECT_TIMEOUT_MILLIS);
-    inside.setSoLinger(true, 0);
-    Thread requests = Thread.ofVirtual().start(() -> copy(outside, inside));
-    copy(inside, outside);
-    requests.join();
-    outside.setSoLinger(false, 0);
-    inside.setSoLinger(false, 0);
-  }
-
-  private static void copy(Socket from, Socket to) {
-    try {
-      to.setTcpNoDelay(true);
-      from.getInputStream().transferTo(to.getOutputStream());
-      to.shutdownOutput();
-    } catch (IOException e) {
-      try (from;
-          to) {
-        // Closing both passes the failure to the other side, and ends the other direction.
-      } catch (IOException alreadyClosed) {
-        // Nothing is left to do.
-      }
     }
   }
 

@@ -8,6 +8,7 @@ import io.mq.ctl.os.proxy.ClientTap;
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.ContactLog;
 import io.mq.ctl.os.sidecar.Sockets;
+import io.mq.ctl.os.sidecar.Tcp;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
@@ -73,7 +74,7 @@ final class ClientTaps implements AutoCloseable {
     boolean fits =
         isUsual
             || (Sockets.udp().stream().noneMatch(socket -> socket.localPort() == node.port())
-                && ClientTap.accepts(target));
+                && Tcp.accepts(target));
     try {
       return fits ? Optional.of(new ClientTap(node.id(), target, client.log())) : Optional.empty();
     } catch (IOException e) {
