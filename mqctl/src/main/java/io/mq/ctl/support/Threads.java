@@ -65,6 +65,20 @@ public final class Threads {
         .isPresent();
   }
 
+  /** Work that waits for something. */
+  public interface Waiting {
+    void run() throws InterruptedException;
+  }
+
+  /** Runs work until it ends or the thread is interrupted. The interrupt stays pending. */
+  public static void untilInterrupted(Waiting work) {
+    try {
+      work.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Runs a task after each pause, until the thread is interrupted. The interrupt stays pending. */
   public static void repeat(long pauseMillis, Runnable task) {
     try {
@@ -79,11 +93,7 @@ public final class Threads {
 
   /** Waits for the end of a thread, or for an interrupt, which stays pending. */
   public static void join(Thread thread) {
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    untilInterrupted(thread::join);
   }
 
   /** Runs a clean-up to its end, even if the caller is interrupted. The interrupt stays pending. */

@@ -3,6 +3,7 @@ package io.mq.ctl.checker.workload;
 import static io.mq.shared.check.Findings.at;
 
 import io.mq.ctl.checker.workload.Call.Trait;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.check.Findings;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Violation;
@@ -68,11 +69,7 @@ final class LockWorkload extends Workload {
     if (!client.perform(ACQUIRE, key, null).isOk()) {
       return false;
     }
-    try {
-      TimeUnit.MILLISECONDS.sleep(millis);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.untilInterrupted(() -> TimeUnit.MILLISECONDS.sleep(millis));
     client.perform(RELEASE, key, null);
     return true;
   }

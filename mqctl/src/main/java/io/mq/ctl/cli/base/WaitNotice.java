@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.base;
 
+import io.mq.ctl.support.Threads;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -14,21 +15,17 @@ final class WaitNotice {
 
   /** Begins a wait. The text is made on another thread, and may take time. */
   WaitNotice(Supplier<String> text, Consumer<String> out) {
-    Thread.ofPlatform().name("wait-notice").daemon().start(() -> show(text, out));
+    Thread.ofPlatform().name("wait-notice").daemon().start(() -> Threads.untilInterrupted(() -> show(text, out)));
   }
 
-  private void show(Supplier<String> text, Consumer<String> out) {
-    try {
-      if (!ended.await(QUIET_MILLIS, TimeUnit.MILLISECONDS)) {
-        String notice = text.get();
-        synchronized (this) {
-          if (ended.getCount() > 0) {
-            out.accept(notice);
-          }
+  private void show(Supplier<String> text, Consumer<String> out) throws InterruptedException {
+    if (!ended.await(QUIET_MILLIS, TimeUnit.MILLISECONDS)) {
+      String notice = text.get();
+      synchronized (this) {
+        if (ended.getCount() > 0) {
+          out.accept(notice);
         }
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 

@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.Outcome;
@@ -75,7 +76,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
   public LiveValues(Clusters clusters, Supplier<Optional<String>> clusterName) {
     this.clusters = clusters;
     this.clusterName = clusterName;
-    this.thread = Thread.ofPlatform().daemon().name("live-values").start(this::run);
+    this.thread = Thread.ofPlatform().daemon().name("live-values").start(() -> Threads.untilInterrupted(this::run));
   }
 
   /** Sets a function that the polling thread calls when the snapshot has changed. */
@@ -96,11 +97,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
   public void awaitRefresh() {
     CountDownLatch polled = nextPoll.get();
     refresh();
-    try {
-      var _ = polled.await(REFRESH_WAIT_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.untilInterrupted(() -> polled.await(REFRESH_WAIT_MILLIS, TimeUnit.MILLISECONDS));
   }
 
   @Override
@@ -128,18 +125,14 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
     return snapshot.clusters();
   }
 
-  private void run() {
-    try {
-      while (!closed) {
-        poll();
-        boolean isElecting = snapshot.running() && snapshot.leader().isEmpty();
-        if (refresh.tryAcquire(
-            isElecting ? ELECTION_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-          refresh.drainPermits();
-        }
+  private void run() throws InterruptedException {
+    while (!closed) {
+      poll();
+      boolean isElecting = snapshot.running() && snapshot.leader().isEmpty();
+      if (refresh.tryAcquire(
+          isElecting ? ELECTION_POLL_MILLIS : POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        refresh.drainPermits();
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // Closed.
     }
   }
 

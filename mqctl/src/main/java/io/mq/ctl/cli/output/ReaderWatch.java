@@ -5,6 +5,7 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.mq.ctl.support.Threads;
 import java.io.PrintWriter;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -28,8 +29,7 @@ public final class ReaderWatch implements AutoCloseable {
 
   public ReaderWatch(PrintWriter out) {
     this.out = out;
-    this.thread = Thread.ofPlatform().daemon().name("reader-watch").unstarted(this::watch);
-    thread.start();
+    this.thread = Thread.ofPlatform().daemon().name("reader-watch").start(() -> Threads.untilInterrupted(this::watch));
   }
 
   /** Returns whether the reader of stdout has ended. Writes nothing. */
@@ -42,15 +42,11 @@ public final class ReaderWatch implements AutoCloseable {
     return Poll.has(Poll.POLLERR);
   }
 
-  private void watch() {
-    try {
-      do {
-        Thread.sleep(PERIOD_MILLIS);
-      } while (!hasEnded(out));
-      interruptCommand();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // Closed.
-    }
+  private void watch() throws InterruptedException {
+    do {
+      Thread.sleep(PERIOD_MILLIS);
+    } while (!hasEnded(out));
+    interruptCommand();
   }
 
   private synchronized void interruptCommand() {

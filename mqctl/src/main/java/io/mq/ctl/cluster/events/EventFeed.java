@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.host.Route;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.client.HttpCalls;
 import io.mq.shared.client.NoDelaySocketFactory;
@@ -129,7 +130,7 @@ public final class EventFeed implements AutoCloseable {
       if (!closed && !feeds.containsKey(node.id())) {
         NodeFeed feed = new NodeFeed(state, node, listener);
         feeds.put(node.id(), feed);
-        threads.execute(feed::run);
+        threads.execute(() -> Threads.untilInterrupted(feed::run));
       } else if (!closed) {
         feeds.get(node.id()).update(state);
       }
@@ -181,18 +182,14 @@ public final class EventFeed implements AutoCloseable {
       }
     }
 
-    void run() {
-      try {
-        while (!closed && !stopped) {
-          try {
-            read();
-          } catch (IOException e) {
-            reportDown();
-          }
-          Thread.sleep(RETRY_MILLIS);
+    void run() throws InterruptedException {
+      while (!closed && !stopped) {
+        try {
+          read();
+        } catch (IOException e) {
+          reportDown();
         }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+        Thread.sleep(RETRY_MILLIS);
       }
     }
 

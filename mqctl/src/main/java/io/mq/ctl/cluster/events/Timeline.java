@@ -210,11 +210,7 @@ public final class Timeline implements AutoCloseable {
     }
 
     void arrived(NodeEvent event) {
-      try {
-        arrivals.put(event);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      }
+      Threads.untilInterrupted(() -> arrivals.put(event));
     }
 
     void run() {

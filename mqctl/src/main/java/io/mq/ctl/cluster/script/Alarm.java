@@ -1,5 +1,7 @@
 package io.mq.ctl.cluster.script;
 
+import io.mq.ctl.support.Threads;
+
 /** Interrupts the thread that created it after a time. */
 final class Alarm {
 
@@ -9,17 +11,12 @@ final class Alarm {
   private boolean hasExpired;
 
   Alarm(long millis) {
-    timer =
-        Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    Thread.sleep(millis);
-                    expire();
-                  } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt(); // Cancelled.
-                  }
-                });
+    timer = Thread.startVirtualThread(() -> Threads.untilInterrupted(() -> expireAfter(millis)));
+  }
+
+  private void expireAfter(long millis) throws InterruptedException {
+    Thread.sleep(millis);
+    expire();
   }
 
   private synchronized void expire() {

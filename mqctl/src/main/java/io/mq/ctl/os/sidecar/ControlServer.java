@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.mq.ctl.os.disk.Supervisor;
 import io.mq.ctl.os.disk.Supervisor.Job;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.FaultJson;
 import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultTable;
@@ -303,10 +304,6 @@ final class ControlServer implements AutoCloseable {
     server.stop(0);
     points.close();
     threads.shutdownNow();
-    try {
-      var _ = threads.awaitTermination(1, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.untilInterrupted(() -> threads.awaitTermination(1, TimeUnit.SECONDS));
   }
 }

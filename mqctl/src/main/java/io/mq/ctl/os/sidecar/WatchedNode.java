@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import io.mq.ctl.support.Threads;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.client.Dialer;
 import io.mq.shared.client.Http;
@@ -133,7 +134,7 @@ final class WatchedNode implements AutoCloseable {
     }
     // Probes open sockets; see Hosts.route.
     this.thread =
-        Thread.ofPlatform().daemon().name("poll " + node.id()).start(this::pollRepeatedly);
+        Thread.ofPlatform().daemon().name("poll " + node.id()).start(() -> Threads.untilInterrupted(this::pollRepeatedly));
   }
 
   private static JsonObject ask(SidecarConfig.Node node, Http http) throws IOException {
@@ -265,17 +266,13 @@ final class WatchedNode implements AutoCloseable {
     return folder.flatMap(Sockets::startedPid);
   }
 
-  private void pollRepeatedly() {
-    try {
-      Optional<Status> last = Optional.empty();
-      while (true) {
-        last = poll(last);
-        boolean hasAnswered = last.isPresent();
-        pace.pause(() -> pauseMillis(hasAnswered));
-        isUrgent = false;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void pollRepeatedly() throws InterruptedException {
+    Optional<Status> last = Optional.empty();
+    while (true) {
+      last = poll(last);
+      boolean hasAnswered = last.isPresent();
+      pace.pause(() -> pauseMillis(hasAnswered));
+      isUrgent = false;
     }
   }
 

@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.drive.load;
 import io.mq.ctl.chaos.drive.load.Connector.Client;
 import io.mq.ctl.chaos.drive.load.RecordedClient.Counts;
 import io.mq.ctl.checker.workload.Generator;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.history.HistoryRecorder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -134,17 +135,13 @@ public final class Load implements AutoCloseable {
     system
         .connectReader()
         .map(reader -> record("r1", reader, false, new Counts(plan.timeoutMillis())))
-        .ifPresent(reader -> threads.execute(() -> lookRepeatedly(reader)));
+        .ifPresent(reader -> threads.execute(() -> Threads.untilInterrupted(() -> lookRepeatedly(reader))));
   }
 
-  private void lookRepeatedly(RecordedClient reader) {
-    try {
-      while (!stopping) {
-        TimeUnit.MILLISECONDS.sleep(LOOK_INTERVAL_MILLIS);
-        generator.look(reader);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  private void lookRepeatedly(RecordedClient reader) throws InterruptedException {
+    while (!stopping) {
+      TimeUnit.MILLISECONDS.sleep(LOOK_INTERVAL_MILLIS);
+      generator.look(reader);
     }
   }
 

@@ -5,6 +5,7 @@ import io.mq.ctl.checker.workload.Call;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.checker.workload.Session;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.Operation;
 import java.util.concurrent.CountDownLatch;
@@ -134,14 +135,6 @@ public final class RecordedClient implements Session {
     resumed.countDown();
   }
 
-  private void awaitResumed() {
-    try {
-      resumed.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
   /** Returns why the last operation that failed did so. */
   public String lastError() {
     return lastError;
@@ -155,7 +148,7 @@ public final class RecordedClient implements Session {
 
   @Override
   public Reply perform(Call call, String key, Object argument) {
-    awaitResumed();
+    Threads.untilInterrupted(resumed::await);
     Request request = new Request(call, key, argument);
     long calledNanos = clock.nanos();
     long op = recordCall(request, calledNanos);

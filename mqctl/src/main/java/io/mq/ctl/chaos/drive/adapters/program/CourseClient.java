@@ -5,6 +5,7 @@ import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.os.sidecar.ClientProgram;
 import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
 import io.mq.shared.client.HttpResponse;
@@ -93,11 +94,7 @@ final class CourseClient implements Client {
       statusAtLookup = leader.flatMap(node -> status(node, timeoutMillis));
       lookupNanos = nanos.getAsLong();
       if (leader.isEmpty()) {
-        try {
-          TimeUnit.MILLISECONDS.sleep(LOOKUP_MILLIS / 10);
-        } catch (InterruptedException e) {
-          Thread.currentThread().interrupt();
-        }
+        Threads.untilInterrupted(() -> TimeUnit.MILLISECONDS.sleep(LOOKUP_MILLIS / 10));
       }
     }
     return leader.isPresent();
