@@ -1,17 +1,13 @@
 package io.mq.ctl.cli.output;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.support.Threads;
 import java.io.PrintWriter;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 
 /**
  * Interrupts the thread that created it when the reader of stdout has ended, as {@code head} does.
@@ -20,6 +16,11 @@ import java.lang.invoke.MethodHandle;
 public final class ReaderWatch implements AutoCloseable {
 
   private static final long PERIOD_MILLIS = 200;
+  private static final int STDOUT = 1;
+  private static final int POLLERR = 0x8;
+  private static final int POLLHUP = 0x10;
+  private static final long POLLFD_BYTES = 8;
+  private static final long REVENTS_OFFSET = 6;
 
   private final Thread command = Thread.currentThread();
   private final PrintWriter out;
@@ -35,11 +36,11 @@ public final class ReaderWatch implements AutoCloseable {
   /** Returns whether the reader of stdout has ended. Writes nothing. */
   public static boolean hasEnded(PrintWriter out) {
     return out.checkError()
-        || (out instanceof StandardStream && Poll.has(Poll.POLLERR | Poll.POLLHUP));
+        || (out instanceof StandardStream && has(POLLERR | POLLHUP));
   }
 
   static boolean hasStdoutFailed() {
-    return Poll.has(Poll.POLLERR);
+    return has(POLLERR);
   }
 
   private void watch() throws InterruptedException {
@@ -71,31 +72,13 @@ public final class ReaderWatch implements AutoCloseable {
     }
   }
 
-  /** poll(2), which is linked only when a command has run for a while. */
-  private static final class Poll {
-
-    private static final int STDOUT = 1;
-    private static final int POLLERR = 0x8;
-    private static final int POLLHUP = 0x10;
-    private static final long POLLFD_BYTES = 8;
-    private static final long REVENTS_OFFSET = 6;
-
-    @SuppressWarnings("restricted")
-    private static final MethodHandle POLL =
-        Linker.nativeLinker()
-            .downcallHandle(
-                Linker.nativeLinker().defaultLookup().findOrThrow("poll"),
-                FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT));
-
-    static boolean has(int events) {
-      try (Arena arena = Arena.ofConfined()) {
-        MemorySegment pollfd = arena.allocate(POLLFD_BYTES, Integer.BYTES);
-        pollfd.set(JAVA_INT, 0, STDOUT);
-        int ready = (int) POLL.invokeExact(pollfd, 1L, 0);
-        return ready > 0 && (pollfd.get(JAVA_SHORT, REVENTS_OFFSET) & events) != 0;
-      } catch (Throwable e) {
-        throw new IllegalStateException("cannot poll stdout", e);
-      }
+  /** Asks poll(2), which macOS has too, whether stdout has one of these events. */
+  private static boolean has(int events) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment pollfd = arena.allocate(POLLFD_BYTES, Integer.BYTES);
+      pollfd.set(JAVA_INT, 0, STDOUT);
+      int ready = Linux.call("poll", pollfd.address(), 1, 0);
+      return ready > 0 && (pollfd.get(JAVA_SHORT, REVENTS_OFFSET) & events) != 0;
     }
   }
 }

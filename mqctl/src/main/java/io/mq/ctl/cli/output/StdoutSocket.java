@@ -1,14 +1,10 @@
 package io.mq.ctl.cli.output;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.mq.ctl.os.linux.Linux;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 
 /**
  * Stdout as a socket of Linux, which Node.js and ksh give a program in place of a pipe. It counts
@@ -18,14 +14,6 @@ final class StdoutSocket {
 
   private static final int STDOUT = 1;
   private static final long SIOCOUTQ = 0x5411;
-
-  @SuppressWarnings("restricted")
-  private static final MethodHandle IOCTL =
-      Linker.nativeLinker()
-          .downcallHandle(
-              Linker.nativeLinker().defaultLookup().findOrThrow("ioctl"),
-              FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS),
-              Linker.Option.firstVariadicArg(2));
 
   private StdoutSocket() {}
 
@@ -38,11 +26,9 @@ final class StdoutSocket {
   private static boolean isEmpty() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment held = arena.allocate(JAVA_INT);
-      int result = (int) IOCTL.invokeExact(STDOUT, SIOCOUTQ, held);
+      int result = Linux.call("ioctl", STDOUT, SIOCOUTQ, held.address());
       // A kind of socket that does not tell is like a file: what was written counts as read.
       return result != 0 || held.get(JAVA_INT, 0) == 0;
-    } catch (Throwable e) {
-      throw new IllegalStateException("cannot ask what stdout holds", e);
     }
   }
 }
