@@ -1,6 +1,7 @@
 package io.mq.ctl.support;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -22,6 +24,11 @@ public final class FileStamps {
   /** Returns the size and the time of a file. Saved digests depend on this text. */
   public static String of(BasicFileAttributes file) {
     return file.size() + " " + file.lastModifiedTime();
+  }
+
+  /** Returns a short digest of a value's text, which is no secret. Saved digests depend on it. */
+  public static String digest(Object value) {
+    return UUID.nameUUIDFromBytes(value.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
   /**

@@ -3,6 +3,7 @@ package io.mq.ctl.support;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -48,6 +49,19 @@ public final class LocalFiles {
     } catch (IOException e) {
       return path;
     }
+  }
+
+  /** Returns a path without symbolic links, although its end may not exist yet. */
+  public static Path resolved(Path path) throws IOException {
+    Path absolute = path.toAbsolutePath();
+    try {
+      if (Files.exists(absolute)) {
+        return absolute.toRealPath();
+      }
+    } catch (NoSuchFileException e) {
+      // It has just been removed.
+    }
+    return resolved(absolute.getParent()).resolve(absolute.getFileName());
   }
 
   public static List<Path> entries(Path folder) throws IOException {

@@ -47,8 +47,13 @@ public record NodeNames(Map<String, String> byNode) {
     return failure.withMessage(inMessage(failure.getMessage()));
   }
 
+  /** Returns the ids as texts. */
+  public static List<String> ids(Collection<NodeId> nodes) {
+    return nodes.stream().map(NodeId::toString).toList();
+  }
+
   /** Returns the ids, such as {@code n1, n2}, with a separator between them. */
   public static String join(String separator, Collection<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).collect(Collectors.joining(separator));
+    return String.join(separator, ids(nodes));
   }
 }

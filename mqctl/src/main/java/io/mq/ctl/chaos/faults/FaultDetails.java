@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.function.Function;
@@ -22,19 +23,15 @@ public record FaultDetails(
   }
 
   FaultDetails between(List<List<NodeId>> all) {
-    return new FaultDetails(words, all.stream().map(FaultDetails::ids).toList(), callers, port);
+    return new FaultDetails(words, all.stream().map(NodeNames::ids).toList(), callers, port);
   }
 
   FaultDetails whileStarting(List<NodeId> nodes) {
-    return new FaultDetails(words, groups, ids(nodes), port);
+    return new FaultDetails(words, groups, NodeNames.ids(nodes), port);
   }
 
   FaultDetails onPort(int number) {
     return new FaultDetails(words, groups, callers, number);
-  }
-
-  private static List<String> ids(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).toList();
   }
 
   /** Returns all of it in the words of a history, such as {@code separated (n1 | n2 n3)}. */

@@ -388,22 +388,15 @@ final class ChaosCrashCommand extends BaseCommand {
   }
 
   private static boolean canWriteIn(Path path) {
-    Path existing = existingPart(path);
-    return Files.isDirectory(existing) && Files.isWritable(existing);
-  }
-
-  private static Path existingPart(Path path) {
     Path existing = path.toAbsolutePath();
     while (!Files.exists(existing)) {
       existing = existing.getParent();
     }
-    return existing;
+    return Files.isDirectory(existing) && Files.isWritable(existing);
   }
 
   private Optional<Path> folderHolding(Path path) throws IOException {
-    Path absolute = path.toAbsolutePath();
-    Path existing = existingPart(path);
-    Path real = existing.toRealPath().resolve(existing.relativize(absolute)).normalize();
+    Path real = LocalFiles.resolved(path).normalize();
     for (Path folder : data) {
       if (real.startsWith(folder.toRealPath())) {
         return Optional.of(folder);

@@ -8,7 +8,6 @@ import io.mq.shared.config.ConfigException;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,10 +78,9 @@ final class ProgramFiles {
 
   /** Returns a text that differs after any change, and always if the files are too many. */
   String checksum() {
-    return (stamps.size() < FileStamps.MAX_FILES
-            ? UUID.nameUUIDFromBytes(stamps.values().toString().getBytes(StandardCharsets.UTF_8))
-            : UUID.randomUUID())
-        .toString();
+    return stamps.size() < FileStamps.MAX_FILES
+        ? FileStamps.digest(stamps.values())
+        : UUID.randomUUID().toString();
   }
 
   long newestMillis() {

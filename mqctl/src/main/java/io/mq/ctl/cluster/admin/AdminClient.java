@@ -5,6 +5,7 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.sidecar.ProgramStatus;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.backup.BackupWriter;
 import io.mq.shared.client.Http;
 import io.mq.shared.client.HttpRequest;
@@ -312,16 +313,12 @@ public final class AdminClient implements AutoCloseable {
 
   /** Asks the leader to promote learners to voters. */
   public void promote(NodeRecord leader, List<NodeId> nodes) throws IOException {
-    changeMembers(leader, "promote", names(nodes));
+    changeMembers(leader, "promote", NodeNames.ids(nodes));
   }
 
   /** Asks the leader to remove members. */
   public void removeMembers(NodeRecord leader, List<NodeId> nodes) throws IOException {
-    changeMembers(leader, "remove", names(nodes));
-  }
-
-  private static List<String> names(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).toList();
+    changeMembers(leader, "remove", NodeNames.ids(nodes));
   }
 
   private void changeMembers(NodeRecord leader, String action, List<?> nodes) throws IOException {

@@ -16,6 +16,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.FileStamps;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.client.Credentials;
 import io.mq.shared.json.Json;
@@ -161,7 +162,7 @@ public final class HelmInstall {
   private String digestOfValues() {
     List<String> files = settings.values().stream().map(HelmInstall::contentOf).toList();
     String all = Json.write(List.of(settings.image().orElse(""), files, settings.assignments()));
-    return UUID.nameUUIDFromBytes(all.getBytes(StandardCharsets.UTF_8)).toString();
+    return FileStamps.digest(all);
   }
 
   /** Helm reports a file of values that it cannot read, and must be the one to read a pipe. */

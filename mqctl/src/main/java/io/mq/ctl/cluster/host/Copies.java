@@ -8,11 +8,11 @@ import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.FileStamps;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * The {@code copies} and {@code inputs} of a cluster file in one data folder. A record of each
@@ -152,7 +151,7 @@ public record Copies(ClusterFolder folder, ClusterState state, Path data) {
   }
 
   private Path recordOf(String name) {
-    return data.resolveSibling("copied").resolve(digest(name));
+    return data.resolveSibling("copied").resolve(FileStamps.digest(name));
   }
 
   private Optional<Made> made(String name) throws IOException {
@@ -173,13 +172,9 @@ public record Copies(ClusterFolder folder, ClusterState state, Path data) {
             (path, file) -> {
               if (!path.toString().contains("__pycache__")) {
                 text.append(path).append('\0');
-                text.append(file.isDirectory() ? "" : file.size() + " " + file.lastModifiedTime());
+                text.append(file.isDirectory() ? "" : FileStamps.of(file));
               }
             });
-    return digest(text.toString());
-  }
-
-  private static String digest(String text) {
-    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString();
+    return FileStamps.digest(text.toString());
   }
 }

@@ -10,7 +10,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -109,12 +108,12 @@ public final class DataFolder {
       for (ClusterFolder folder : others) {
         for (NodeRecord node : folder.read().map(ClusterState::nodes).orElse(List.of())) {
           Path data = node.overrides().data().map(Path::of).orElse(folder.dataFolder(node.id()));
-          owners.put(resolved(data), node.id() + " of cluster " + folder.name());
+          owners.put(LocalFiles.resolved(data), node.id() + " of cluster " + folder.name());
         }
       }
       for (NodeRecord node : cluster.nodes()) {
         if (node.overrides().data().isPresent()) {
-          Path data = resolved(Path.of(node.overrides().data().get()));
+          Path data = LocalFiles.resolved(Path.of(node.overrides().data().get()));
           requireUnused(data, owners, cluster.kind().isMqnode());
           owners.put(data, node.id().toString());
         }
@@ -149,19 +148,6 @@ public final class DataFolder {
   public static String forReplacement(String folder, NodeId successor) {
     String[] kept = Path.of(folder).toFile().list();
     return kept == null || kept.length == 0 ? folder : folder + "/" + successor;
-  }
-
-  /** Returns a path without symbolic links, although its end may not exist yet. */
-  private static Path resolved(Path path) throws IOException {
-    Path absolute = path.toAbsolutePath();
-    try {
-      if (Files.exists(absolute)) {
-        return absolute.toRealPath();
-      }
-    } catch (NoSuchFileException e) {
-      // Its cluster has just been removed.
-    }
-    return resolved(absolute.getParent()).resolve(absolute.getFileName());
   }
 
   /** Returns the user's folder that the directory is a link to, if it is one. */

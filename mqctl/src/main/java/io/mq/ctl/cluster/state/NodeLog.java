@@ -59,17 +59,10 @@ public record NodeLog(Path file, Runnable update) {
     if (!Files.exists(file)) {
       return List.of();
     }
-    try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-      long end = Math.min(limit, in.length());
-      long start = Math.max(offset, end - MAX_TAIL_BYTES);
-      in.seek(start);
-      byte[] bytes = new byte[(int) Math.max(0, end - start)];
-      in.readFully(bytes);
-      List<String> lines = new String(masked(bytes), StandardCharsets.UTF_8).lines().toList();
-      return lines.subList(Math.max(0, lines.size() - count), lines.size());
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
-    }
+    long end = Math.min(limit, file.toFile().length());
+    String text = new String(bytes(Math.max(offset, end - MAX_TAIL_BYTES), end), StandardCharsets.UTF_8);
+    List<String> lines = text.lines().toList();
+    return lines.subList(Math.max(0, lines.size() - count), lines.size());
   }
 
   /**
@@ -123,12 +116,18 @@ public record NodeLog(Path file, Runnable update) {
     if (size <= offset) {
       return new Lines("", offset);
     }
+    byte[] bytes = bytes(offset, Long.MAX_VALUE);
+    int whole = wholeLines(bytes);
+    return new Lines(new String(bytes, 0, whole, StandardCharsets.UTF_8), offset + whole);
+  }
+
+  /** Returns the masked output between two offsets; of a long one only the beginning. */
+  private byte[] bytes(long start, long end) {
     try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-      in.seek(offset);
-      byte[] bytes = new byte[Math.clamp(in.length() - offset, 0, MAX_TAIL_BYTES)];
+      in.seek(start);
+      byte[] bytes = new byte[Math.clamp(Math.min(end, in.length()) - start, 0, MAX_TAIL_BYTES)];
       in.readFully(bytes);
-      int whole = wholeLines(bytes);
-      return new Lines(new String(masked(bytes), 0, whole, StandardCharsets.UTF_8), offset + whole);
+      return masked(bytes);
     } catch (IOException e) {
       throw ClusterException.failed("cannot read " + file + ": " + e.getMessage() + ".");
     }

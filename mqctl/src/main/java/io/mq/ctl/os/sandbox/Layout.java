@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sandbox;
 
+import io.mq.ctl.support.LocalFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -251,9 +252,6 @@ final class Layout {
 
   /** Returns a path without symbolic links, although its end may not exist. */
   private static Path resolved(String name) throws IOException {
-    Path path = Path.of(name).normalize();
-    return Files.exists(path)
-        ? path.toRealPath()
-        : resolved(path.getParent().toString()).resolve(path.getFileName());
+    return LocalFiles.resolved(Path.of(name).normalize());
   }
 }

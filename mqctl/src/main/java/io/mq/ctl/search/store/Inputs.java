@@ -15,7 +15,6 @@ import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -32,7 +31,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
@@ -139,16 +137,16 @@ public record Inputs(String command, String files, Optional<String> contents) {
   }
 
   private static Setting setting(String name, Object value) {
-    return new Setting(name, digest(portable(value.toString())));
+    return new Setting(name, FileStamps.digest(portable(value.toString())));
   }
 
   private static Inputs of(String assignments, List<Object> words, Sources sources) {
     List<Object> command = new ArrayList<>(words);
     command.set(0, assignments + words.getFirst());
     return new Inputs(
-        digest(command),
-        digest(sources.times),
-        Optional.of(digest(portable(command.toString()) + sources.sums))
+        FileStamps.digest(command),
+        FileStamps.digest(sources.times),
+        Optional.of(FileStamps.digest(portable(command.toString()) + sources.sums))
             .filter(_ -> sources.isComplete));
   }
 
@@ -165,10 +163,6 @@ public record Inputs(String command, String files, Optional<String> contents) {
 
   private static String portable(String text) {
     return text.replace(HERE, ".");
-  }
-
-  static String digest(Object value) {
-    return UUID.nameUUIDFromBytes(value.toString().getBytes(StandardCharsets.UTF_8)).toString();
   }
 
   /** Lists the files below some folders. */

@@ -355,7 +355,7 @@ public final class Nemesis {
 
   private void playStorm(Item item) throws InterruptedException {
     long nanos = clock.nanos();
-    List<String> nodes = words(target.all());
+    List<String> nodes = NodeNames.ids(target.all());
     agenda.begun(item, target.all(), clock.millis());
     evidence.add(
         new Cued.FaultBegun(
@@ -490,7 +490,7 @@ public final class Nemesis {
                 clock.nanos(),
                 item.index,
                 plan.name(),
-                words(injected.victims()),
+                NodeNames.ids(injected.victims()),
                 point,
                 point.isEmpty() ? near(injected.victims()) : Optional.empty()));
       }
@@ -505,7 +505,7 @@ public final class Nemesis {
   }
 
   private Optional<List<String>> near(List<NodeId> victims) {
-    return target.system().points().map(points -> points.latest(words(victims)));
+    return target.system().points().map(points -> points.latest(NodeNames.ids(victims)));
   }
 
   private void fail(Item item, long beganNanos, String problem) {
@@ -532,11 +532,11 @@ public final class Nemesis {
             plan.name(),
             ended.op(),
             ended.injected().hasActed().getAsBoolean()
-                ? words(ended.injected().victims())
+                ? NodeNames.ids(ended.injected().victims())
                 : List.of(),
             wasEarly ? nodes + " did not serve yet after a restart" : "",
             traffic,
-            words(ended.behind()),
+            NodeNames.ids(ended.behind()),
             escapes.getOrDefault(ended.op(), ""));
     String end =
         "ended" + problem + result.describeTraffic().map(text -> "; it " + text).orElse("");
@@ -553,9 +553,5 @@ public final class Nemesis {
         (_, span) -> new Span(span.kind(), span.victims(), span.fromNanos(), clock.nanos()));
     results.add(outcome);
     evidence.add(outcome);
-  }
-
-  private static List<String> words(List<NodeId> nodes) {
-    return nodes.stream().map(NodeId::toString).toList();
   }
 }
