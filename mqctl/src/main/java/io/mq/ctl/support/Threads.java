@@ -79,6 +79,11 @@ public final class Threads {
     }
   }
 
+  /** Starts a platform thread that an interrupt ends, and that does not keep the JVM running. */
+  public static Thread daemon(String name, Waiting work) {
+    return Thread.ofPlatform().daemon().name(name).start(() -> untilInterrupted(work));
+  }
+
   /** Runs a task after each pause, until the thread is interrupted. The interrupt stays pending. */
   public static void repeat(long pauseMillis, Runnable task) {
     try {

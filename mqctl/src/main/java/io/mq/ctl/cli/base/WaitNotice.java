@@ -15,7 +15,7 @@ final class WaitNotice {
 
   /** Begins a wait. The text is made on another thread, and may take time. */
   WaitNotice(Supplier<String> text, Consumer<String> out) {
-    Thread.ofPlatform().name("wait-notice").daemon().start(() -> Threads.untilInterrupted(() -> show(text, out)));
+    Threads.daemon("wait-notice", () -> show(text, out));
   }
 
   private void show(Supplier<String> text, Consumer<String> out) throws InterruptedException {

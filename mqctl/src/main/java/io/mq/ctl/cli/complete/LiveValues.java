@@ -76,7 +76,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
   public LiveValues(Clusters clusters, Supplier<Optional<String>> clusterName) {
     this.clusters = clusters;
     this.clusterName = clusterName;
-    this.thread = Thread.ofPlatform().daemon().name("live-values").start(() -> Threads.untilInterrupted(this::run));
+    this.thread = Threads.daemon("live-values", this::run);
   }
 
   /** Sets a function that the polling thread calls when the snapshot has changed. */

@@ -30,7 +30,7 @@ public final class ReaderWatch implements AutoCloseable {
 
   public ReaderWatch(PrintWriter out) {
     this.out = out;
-    this.thread = Thread.ofPlatform().daemon().name("reader-watch").start(() -> Threads.untilInterrupted(this::watch));
+    this.thread = Threads.daemon("reader-watch", this::watch);
   }
 
   /** Returns whether the reader of stdout has ended. Writes nothing. */

@@ -10,6 +10,7 @@ import io.mq.ctl.cluster.explain.Digest;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
@@ -91,7 +92,7 @@ public final class Probe implements AutoCloseable {
           }
         });
     poll();
-    this.thread = Thread.ofPlatform().daemon().name("watch-probe").start(this::run);
+    this.thread = Threads.daemon("watch-probe", this::run);
   }
 
   private synchronized void remember(NodeEvent event) {
@@ -105,7 +106,7 @@ public final class Probe implements AutoCloseable {
     return List.copyOf(events);
   }
 
-  private void run() {
+  private void run() throws InterruptedException {
     try {
       while (true) {
         if (news.tryAcquire(PERIOD_MILLIS, TimeUnit.MILLISECONDS)) {
@@ -114,9 +115,6 @@ public final class Probe implements AutoCloseable {
         }
         poll();
       }
-    } catch (InterruptedException e) {
-      // Closed.
-      Thread.currentThread().interrupt();
     } catch (ClusterException e) {
       // The cluster has been removed.
       found = Optional.empty();

@@ -1,6 +1,7 @@
 package io.mq.ctl.os.sidecar;
 
 import io.mq.ctl.support.Excerpt;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.BufferedReader;
@@ -162,19 +163,16 @@ public final class ClientProgram implements AutoCloseable {
 
   private static void read(InputStream in, Consumer<String> consumer, Runnable atEnd) {
     // Not a virtual thread: one that waits for a pipe takes up one of at most 256 carriers.
-    Thread.ofPlatform()
-        .daemon()
-        .name("client program")
-        .start(
-            () -> {
-              try (BufferedReader lines =
-                  new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-                lines.lines().forEach(consumer);
-              } catch (IOException | UncheckedIOException e) {
-                // The program has ended.
-              }
-              atEnd.run();
-            });
+    Threads.daemon(
+        "client program",
+        () -> {
+          try (var lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
+            lines.lines().forEach(consumer);
+          } catch (IOException | UncheckedIOException e) {
+            // The program has ended.
+          }
+          atEnd.run();
+        });
   }
 
   private void receive(String line) {

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sidecar;
 
+import io.mq.ctl.support.Threads;
 import io.mq.shared.json.Json;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -90,16 +91,12 @@ public final class StatusFeed implements Closeable {
     this.raft = raft;
     this.answers = answers;
     server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    start(this::accept);
+    Threads.daemon("feed", this::accept);
   }
 
   /** Returns its port on the loopback address. */
   int port() {
     return server.getLocalPort();
-  }
-
-  private static void start(Runnable task) {
-    Thread.ofPlatform().daemon().name("feed").start(task);
   }
 
   private void accept() {
@@ -108,7 +105,7 @@ public final class StatusFeed implements Closeable {
         Socket follower = server.accept();
         if (followers.size() < MAX_FOLLOWERS) {
           followers.add(follower);
-          start(() -> listen(follower));
+          Threads.daemon("feed", () -> listen(follower));
         } else {
           follower.close();
         }
@@ -127,7 +124,7 @@ public final class StatusFeed implements Closeable {
         return;
       }
       follower.setSoTimeout(0);
-      start(() -> tellAnswers(follower));
+      Threads.daemon("feed", () -> tellAnswers(follower));
       long next = 0;
       while (true) {
         switch (Wish.of(in.readByte())) {

@@ -133,8 +133,7 @@ final class WatchedNode implements AutoCloseable {
       onClose = http::close;
     }
     // Probes open sockets; see Hosts.route.
-    this.thread =
-        Thread.ofPlatform().daemon().name("poll " + node.id()).start(() -> Threads.untilInterrupted(this::pollRepeatedly));
+    this.thread = Threads.daemon("poll " + node.id(), this::pollRepeatedly);
   }
 
   private static JsonObject ask(SidecarConfig.Node node, Http http) throws IOException {

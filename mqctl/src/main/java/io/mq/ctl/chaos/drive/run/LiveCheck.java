@@ -3,7 +3,6 @@ package io.mq.ctl.chaos.drive.run;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.Workloads;
-import io.mq.ctl.support.Threads;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.History;
@@ -36,7 +35,7 @@ final class LiveCheck implements Consumer<HistoryEvent>, AutoCloseable {
 
   private final HistoryBuilder history;
   private final Thread thread =
-      Thread.ofPlatform().daemon().name("live check").unstarted(() -> Threads.untilInterrupted(this::checkRepeatedly));
+      Thread.ofPlatform().daemon().name("live check").unstarted(this::checkRepeatedly);
   private int room;
   private boolean hasNewEvents;
   private volatile boolean hasProof;
@@ -84,13 +83,17 @@ final class LiveCheck implements Consumer<HistoryEvent>, AutoCloseable {
     return grown;
   }
 
-  private void checkRepeatedly() throws InterruptedException {
-    long tookMillis = 0;
-    while (!hasProof) {
-      Thread.sleep(Math.max(PAUSE_MILLIS, PAUSE_FACTOR * tookMillis));
-      RunClock check = RunClock.startNow();
-      hasProof = takeIfGrown().filter(LiveCheck::hasWrongAnswer).isPresent();
-      tookMillis = check.millis();
+  private void checkRepeatedly() {
+    try {
+      long tookMillis = 0;
+      while (!hasProof) {
+        Thread.sleep(Math.max(PAUSE_MILLIS, PAUSE_FACTOR * tookMillis));
+        RunClock check = RunClock.startNow();
+        hasProof = takeIfGrown().filter(LiveCheck::hasWrongAnswer).isPresent();
+        tookMillis = check.millis();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

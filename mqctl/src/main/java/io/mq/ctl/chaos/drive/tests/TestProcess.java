@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.drive.tests;
 
 import io.mq.ctl.os.process.ChildProcess;
 import io.mq.ctl.os.process.Newcomers;
+import io.mq.ctl.support.Threads;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,11 +54,7 @@ final class TestProcess {
     builder.environment().put(MARK, id);
     this.process = builder.start();
     // Not a virtual thread: one that waits for a pipe takes up a carrier.
-    this.reader =
-        Thread.ofPlatform()
-            .daemon()
-            .name("test output")
-            .start(() -> output.drain(process.getInputStream()));
+    this.reader = Threads.daemon("test output", () -> output.drain(process.getInputStream()));
   }
 
   /**

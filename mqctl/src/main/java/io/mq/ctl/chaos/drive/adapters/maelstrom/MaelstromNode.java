@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.os.process.ChildProcess;
 import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.support.ErrorCause;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.InputStream;
@@ -81,9 +82,8 @@ final class MaelstromNode {
     process = started;
     CountDownLatch spoke = new CountDownLatch(1);
     // Not virtual threads: one that waits for a pipe takes up one of at most 256 carriers.
-    Thread writer =
-        Thread.ofPlatform().daemon().name(id + " input").start(() -> write(started, lines, spoke));
-    Thread.ofPlatform().daemon().name(id + " output").start(() -> read(started, spoke));
+    Thread writer = Threads.daemon(id + " input", () -> write(started, lines, spoke));
+    Threads.daemon(id + " output", () -> read(started, spoke));
     var _ = started.onExit().thenRun(writer::interrupt).thenRun(() -> noteEnd(started));
   }
 
@@ -100,7 +100,8 @@ final class MaelstromNode {
    * Many programs handle each message in a thread, and would answer a quicker node before they know
    * their own name.
    */
-  private static void write(Process process, BlockingQueue<String> lines, CountDownLatch spoke) {
+  private static void write(Process process, BlockingQueue<String> lines, CountDownLatch spoke)
+      throws InterruptedException {
     try (OutputStream in = process.getOutputStream()) {
       while (true) {
         in.write((lines.take() + "\n").getBytes(StandardCharsets.UTF_8));
@@ -110,8 +111,6 @@ final class MaelstromNode {
       }
     } catch (IOException e) {
       // The process has ended.
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
