@@ -1,13 +1,8 @@
 package io.mq.ctl.cli.output;
 
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
-
 import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.support.Threads;
 import java.io.PrintWriter;
-import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 
 /**
  * Interrupts the thread that created it when the reader of stdout has ended, as {@code head} does.
@@ -19,8 +14,6 @@ public final class ReaderWatch implements AutoCloseable {
   private static final int STDOUT = 1;
   private static final int POLLERR = 0x8;
   private static final int POLLHUP = 0x10;
-  private static final long POLLFD_BYTES = 8;
-  private static final long REVENTS_OFFSET = 6;
 
   private final Thread command = Thread.currentThread();
   private final PrintWriter out;
@@ -72,13 +65,7 @@ public final class ReaderWatch implements AutoCloseable {
     }
   }
 
-  /** Asks poll(2), which macOS has too, whether stdout has one of these events. */
   private static boolean has(int events) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment pollfd = arena.allocate(POLLFD_BYTES, Integer.BYTES);
-      pollfd.set(JAVA_INT, 0, STDOUT);
-      int ready = Linux.call("poll", pollfd.address(), 1, 0);
-      return ready > 0 && (pollfd.get(JAVA_SHORT, REVENTS_OFFSET) & events) != 0;
-    }
+    return (Linux.poll(STDOUT, 0) & events) != 0;
   }
 }

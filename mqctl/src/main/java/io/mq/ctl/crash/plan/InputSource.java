@@ -2,7 +2,6 @@ package io.mq.ctl.crash.plan;
 
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import io.mq.ctl.crash.events.Bytes;
 import io.mq.ctl.os.linux.Linux;
@@ -30,7 +29,7 @@ record InputSource(int descriptor, Kind kind, long offset) {
   private static final int MSG_DONTWAIT = 0x40;
   private static final int SPLICE_F_NONBLOCK = 2;
   private static final int SEEK_CUR = 1;
-  private static final short POLLIN = 1;
+  private static final int POLLIN = 1;
 
   enum Kind {
     NONE,
@@ -131,11 +130,6 @@ record InputSource(int descriptor, Kind kind, long offset) {
 
   /** A device may have nothing to read, and another process may have emptied a stream. */
   private boolean isReady() {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment pollfd = arena.allocate(JAVA_INT, 2);
-      pollfd.set(JAVA_INT, 0, descriptor);
-      pollfd.set(JAVA_SHORT, Integer.BYTES, POLLIN);
-      return Linux.call("poll", pollfd.address(), 1, 0) > 0;
-    }
+    return Linux.poll(descriptor, POLLIN) != 0;
   }
 }

@@ -100,6 +100,15 @@ public final class Linux {
     }
   }
 
+  /** Returns those of the events that a descriptor has now, and any error. Works on macOS, too. */
+  public static int poll(int descriptor, int events) {
+    try (Arena arena = Arena.ofConfined()) {
+      // In a pollfd, the events that were asked for and those that came are two shorts.
+      MemorySegment pollfd = arena.allocateFrom(JAVA_INT, descriptor, events);
+      return call("poll", pollfd.address(), 1, 0) > 0 ? pollfd.getAtIndex(JAVA_INT, 1) >>> 16 : 0;
+    }
+  }
+
   /** Returns the magic number of the file system that holds a file. */
   public static long fileSystemType(Path file) throws IOException {
     try (Arena arena = Arena.ofConfined()) {

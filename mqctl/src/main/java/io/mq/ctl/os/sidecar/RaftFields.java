@@ -1,14 +1,15 @@
 package io.mq.ctl.os.sidecar;
 
-import io.mq.ctl.support.FileStamps;
 import io.mq.shared.check.raft.RaftState;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -125,7 +126,7 @@ final class RaftFields {
     String text = value instanceof String word ? word : Json.write(sorted(value));
     return text.length() <= MAX_CHARS && WORD.matcher(text).matches()
         ? text
-        : FileStamps.digest(text).replace("-", "");
+        : UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).toString().replace("-", "");
   }
 
   /** The order of an object's fields means nothing, and may differ between two nodes. */

@@ -60,7 +60,10 @@ public final class Tcp {
     }
   }
 
-  /** Copies both directions until they have ended. Only then does closing them reset neither. */
+  /**
+   * Copies both directions. The client's socket must be set to reset when it is closed; both close
+   * in order only after both directions have ended.
+   */
   public static void forward(Socket client, Socket server, Listener requests, Listener answers)
       throws IOException, InterruptedException {
     server.setSoLinger(true, 0);
