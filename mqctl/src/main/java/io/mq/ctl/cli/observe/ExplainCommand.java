@@ -5,7 +5,6 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
-import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.FaultSummary;
@@ -19,7 +18,6 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,19 +43,12 @@ public final class ExplainCommand extends BaseCommand {
     ClusterState state = cluster.state();
     Map<NodeId, List<FaultView>> active = Faults.list(state).succeeded();
     Vocabulary words = Vocabulary.of(state);
-    Diagnosis diagnosis = Diagnosis.of(health, active, words, wiped(cluster, health));
-    List<String> reasons = new ArrayList<>(diagnosis.reasons());
-    for (FaultSummary fault : FaultSummary.of(active, state.nodeIds())) {
-      reasons.add(
-          "The fault \"%s\" ends in %s; mqctl heal clears it."
-              .formatted(
-                  words.names().in(fault.text()), Durations.readable(fault.remainingMillis())));
-    }
+    Diagnosis diagnosis = Diagnosis.of(health, active, words, wiped(cluster, health)).with(FaultSummary.of(active, state.nodeIds()), words);
     if (isTable()) {
       out().println(style().sentence(advising(diagnosis.verdict()), 0));
-      reasons.forEach(reason -> out().println("- " + style().sentence(advising(reason), 2)));
+      diagnosis.reasons().forEach(reason -> out().println("- " + style().sentence(advising(reason), 2)));
     } else {
-      printer().record(Json.fields(new Diagnosis(diagnosis.serves(), diagnosis.verdict(), reasons)));
+      printer().record(Json.fields(diagnosis));
     }
     return diagnosis.serves() ? ExitCode.OK : ExitCode.UNREACHABLE;
   }

@@ -3,6 +3,8 @@ package io.mq.ctl.cluster.explain;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.FoundingFindings;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Partition;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultView;
@@ -25,8 +27,7 @@ import java.util.stream.Stream;
  *
  * @param serves whether there is a leader that can commit
  * @param verdict the conclusion in one sentence
- * @param reasons sentences that explain it, the most important first. They leave out the list
- *     of active faults, which each view shows in its own way
+ * @param reasons sentences that explain it, the most important first
  */
 public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
 
@@ -69,6 +70,18 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     // Such a program may need no majority.
     return new Diagnosis(
         health.leader().isPresent(), reasoning.describe(false).verdict, reasoning.facts());
+  }
+
+  /** Returns the same diagnosis with a reason for each active fault. */
+  public Diagnosis with(List<FaultSummary> faults, Vocabulary words) {
+    List<String> all = new ArrayList<>(reasons);
+    for (FaultSummary fault : faults) {
+      all.add(
+          "The fault \"%s\" ends in %s; mqctl heal clears it."
+              .formatted(
+                  words.names().in(fault.text()), Durations.readable(fault.remainingMillis())));
+    }
+    return new Diagnosis(serves, verdict, all);
   }
 
   /** Returns the verdict and the reasons as one paragraph. */

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Direction;
@@ -359,7 +360,7 @@ class DiagnosisTest {
   }
 
   @Test
-  void names_the_sides_into_which_faults_partition_the_cluster() {
+  void names_the_faults_that_partition_the_cluster() {
     block(1, "both", 3, 4, 5);
     block(2, "both", 3, 4, 5);
     block(5, "both", 1, 2, 3, 4);
@@ -371,6 +372,10 @@ class DiagnosisTest {
     assertTrue(
         diagnosis.reasons().contains("The network is partitioned: n1 n2 | n3 n4 | n5."),
         diagnosis.toString());
+    List<FaultSummary> active = FaultSummary.of(faults, List.copyOf(nodes.keySet()));
+    assertEquals(
+        "The fault \"partition n1 n2 | n3 n4 | n5\" ends in 1m; mqctl heal clears it.",
+        diagnosis.with(active, ofMqnode).reasons().getLast());
     }
 
   @Test
