@@ -177,8 +177,6 @@ public final class LogReader {
         .map(record -> record instanceof LogRecord.Header header ? header : null);
   }
 
-  
-
   private void checkOwner(String name, LogRecord.Header header) throws LogRefusedException {
     check(header.identity());
     if (owner.isEmpty()) {
@@ -322,11 +320,6 @@ public final class LogReader {
         damage(0, "the header says segment " + header.segment());
       }
       contents.header(header);
-    }
-
-    @Override
-    public void batch(int offset, LogRecord.Batch batch) {
-      listener.record(name, offset, batch);
     }
 
     @Override

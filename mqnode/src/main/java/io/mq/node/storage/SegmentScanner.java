@@ -23,10 +23,7 @@ public final class SegmentScanner {
   public interface Sink {
     void header(LogRecord.Header header) throws LogRefusedException;
 
-    /** A batch starts. Its records follow. */
-    void batch(int offset, LogRecord.Batch batch);
-
-    /** A readable record of the current batch. */
+    /** The start of a batch, or a readable record of the current one. */
     void record(int offset, LogRecord record);
 
     /** Data that had been forced is damaged here. */
@@ -152,7 +149,7 @@ public final class SegmentScanner {
   }
 
   private void accept(Attempt.Complete complete) {
-    sink.batch(position, complete.batch());
+    sink.record(position, complete.batch());
     int offset = position + RecordCodec.FENCE_BYTES;
     for (LogRecord record : complete.records()) {
       sink.record(offset, record);
@@ -242,7 +239,7 @@ public final class SegmentScanner {
     LogRecord.Batch batch = incomplete.batch().get();
     int offset = position + RecordCodec.FENCE_BYTES;
     int end = (int) Math.min(bytes.limit(), (long) offset + Math.max(0, batch.bodyBytes()));
-    sink.batch(position, batch);
+    sink.record(position, batch);
     boolean reported = false;
     while (offset < end) {
       Optional<LogRecord> record = bodyRecordAt(offset, end);

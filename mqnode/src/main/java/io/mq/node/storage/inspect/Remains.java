@@ -182,9 +182,6 @@ public final class Remains {
     }
 
     @Override
-    public void batch(int offset, LogRecord.Batch batch) {}
-
-    @Override
     public void record(int offset, LogRecord record) {
       switch (record) {
         case LogRecord.Logged(Entry entry) -> {
