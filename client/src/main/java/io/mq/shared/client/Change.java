@@ -48,20 +48,15 @@ record Change(HttpRequest request, String operation, Piggyback piggyback) {
   Change chained(long session, long sequence, long confirmed) {
     String body =
         "{\"" + Pipelining.AFTER + "\":" + (sequence - 1) + "," + request.body().substring(1);
-    return alone(
-        HttpRequest.json(request.method(), request.path(), body)
-            .withHeaders(
-                Map.of(
-                    Headers.SESSION, Long.toString(session),
-                    Headers.SEQUENCE, Long.toString(sequence),
-                    Headers.CONFIRMED, Long.toString(confirmed))));
+    return alone(HttpRequest.json(request.method(), request.path(), body))
+        .numbered(session, sequence, confirmed);
   }
 
-  /** Returns this command in a session. It confirms the responses to all commands before it. */
-  Change numbered(long session, long sequence) {
+  /** Returns this command in a session. It confirms the responses up to {@code lastConfirmed}. */
+  Change numbered(long session, long sequence, long lastConfirmed) {
     String id = Long.toString(session);
     String number = Long.toString(sequence);
-    String confirmed = Long.toString(sequence - 1);
+    String confirmed = Long.toString(lastConfirmed);
     return new Change(
         request.withHeaders(
             Map.of(Headers.SESSION, id, Headers.SEQUENCE, number, Headers.CONFIRMED, confirmed)),

@@ -33,18 +33,9 @@ public record Credentials(
     }
     // A token that was read from a file ends in a line break.
     token = token.map(String::strip);
-    if (token.isPresent() && !isToken(token.get())) {
+    if (token.isPresent() && !token.get().matches("[ -~]+")) {
       throw new IllegalArgumentException("a token must consist of printable ASCII characters");
     }
-  }
-
-  private static boolean isToken(String text) {
-    for (int i = 0; i < text.length(); i++) {
-      if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
-        return false;
-      }
-    }
-    return !text.isBlank();
   }
 
   /** Returns a copy that trusts only the authorities in a file. */

@@ -25,9 +25,7 @@ public record HttpRequest(
 
   /** Returns a copy with an additional header. */
   public HttpRequest with(String header, String value) {
-    Map<String, String> more = new LinkedHashMap<>(headers);
-    more.put(header, value);
-    return new HttpRequest(method, path, more, body, waits);
+    return withHeaders(Map.of(header, value));
   }
 
   /** Returns a copy with additional headers. */
