@@ -38,9 +38,10 @@ public record DigestReport(SortedMap<Long, Long> digests) {
    * @throws UnreadableException if they are damaged
    */
   public static DigestReport decode(ByteBuffer bytes) throws UnreadableException {
-    ByteBuffer frame = bytes.slice();
-    MessageCodec.checkFrame(frame);
-    ByteBuffer in = Frame.payloadAt(frame, 0);
+    return MessageCodec.decode(bytes, (_, in) -> read(in));
+  }
+
+  private static DigestReport read(ByteBuffer in) throws UnreadableException {
     if (in.remaining() % DIGEST_BYTES != 0 || in.remaining() > MAX_DIGESTS * DIGEST_BYTES) {
       throw new UnreadableException("malformed message " + TYPE);
     }

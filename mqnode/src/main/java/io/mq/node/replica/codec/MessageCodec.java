@@ -97,10 +97,12 @@ public final class MessageCodec {
     T read(byte type, ByteBuffer payload) throws UnreadableException;
   }
 
-  /** Checks a frame and reads its payload. */
+  /** Verifies that the bytes are exactly one intact frame, and reads its payload. */
   static <T> T decode(ByteBuffer bytes, Reader<T> reader) throws UnreadableException {
     ByteBuffer buffer = bytes.slice();
-    checkFrame(buffer);
+    if (!Frame.isValidAt(buffer, 0) || Frame.sizeAt(buffer, 0) != buffer.limit()) {
+      throw new UnreadableException("wrong checksum or length (" + buffer.limit() + " bytes)");
+    }
     byte type = Frame.typeAt(buffer, 0);
     try {
       return reader.read(type, Frame.payloadAt(buffer, 0));
@@ -122,13 +124,6 @@ public final class MessageCodec {
   /** Returns the type of a frame without checking it, or 0 if it is too short to have one. */
   static byte typeCode(ByteBuffer bytes) {
     return bytes.remaining() <= Frame.HEADER_BYTES ? 0 : Frame.typeAt(bytes, bytes.position());
-  }
-
-  /** Verifies that a buffer holds exactly one intact frame. */
-  static void checkFrame(ByteBuffer buffer) throws UnreadableException {
-    if (!Frame.isValidAt(buffer, 0) || Frame.sizeAt(buffer, 0) != buffer.limit()) {
-      throw new UnreadableException("wrong checksum or length (" + buffer.limit() + " bytes)");
-    }
   }
 
   /** Returns the type of an encoded message, or empty if this version does not know it. */

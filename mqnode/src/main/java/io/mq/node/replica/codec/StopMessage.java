@@ -3,7 +3,6 @@ package io.mq.node.replica.codec;
 import io.mq.node.raft.Frame;
 import io.mq.node.replica.codec.MessageCodec.UnreadableException;
 import io.mq.shared.id.NodeId;
-import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,22 +55,19 @@ public sealed interface StopMessage {
    * @throws UnreadableException if they are damaged
    */
   static StopMessage decode(ByteBuffer bytes) throws UnreadableException {
-    ByteBuffer frame = bytes.slice();
-    MessageCodec.checkFrame(frame);
-    ByteBuffer in = Frame.payloadAt(frame, 0);
-    try {
-      long id = in.getLong();
-      if (Frame.typeAt(frame, 0) == Query.TYPE) {
-        return new Query(id);
-      }
-      boolean isSafe = in.get() != 0;
-      List<NodeId> missing = new ArrayList<>();
-      while (in.hasRemaining()) {
-        missing.add(new NodeId(in.getInt()));
-      }
-      return new Reply(id, isSafe, missing);
-    } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new UnreadableException("malformed message " + Frame.typeAt(frame, 0));
+    return MessageCodec.decode(bytes, StopMessage::read);
+  }
+
+  private static StopMessage read(byte type, ByteBuffer in) {
+    long id = in.getLong();
+    if (type == Query.TYPE) {
+      return new Query(id);
     }
+    boolean isSafe = in.get() != 0;
+    List<NodeId> missing = new ArrayList<>();
+    while (in.hasRemaining()) {
+      missing.add(new NodeId(in.getInt()));
+    }
+    return new Reply(id, isSafe, missing);
   }
 }
