@@ -4,6 +4,7 @@ import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
@@ -45,6 +46,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
 
   private final QueueState state = new QueueState();
   private final Log<E> log;
+  private int format = Formats.FIRST;
   private long index;
   private long timeMillis;
   private String name = "";
@@ -66,7 +68,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   @Override
   public void version(int version) {
     if (version >= BackupId.SINCE_VERSION) {
-      state.restoreFormat(Formats.STRONG_HASHES);
+      format = Formats.STRONG_HASHES;
     }
   }
 
@@ -122,7 +124,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
     answers.forEach(
         (sequence, answer) ->
             remembered.add(new Sessions.Remembered(sequence, Sessions.ANY_REQUEST, answer)));
-    state.restore(new Sessions.Snapshot(id, idleMillis, expiresMillis, lastSequence, remembered));
+    state.sessions.restore(new Sessions.Snapshot(id, idleMillis, expiresMillis, lastSequence, remembered));
   }
 
   @Override
@@ -136,10 +138,10 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
                 saved.attempts(),
                 settings.timeToLiveMillis() == 0 ? 0 : SavedMessage.sinceMillis(saved),
                 settings.ordered() || deadLetter.isPresent()
-                    ? QueuedMessage.groupOf(message, state.format())
+                    ? QueuedMessage.groupOf(message, format)
                     : Fingerprint.NONE,
                 deadLetter,
-                state.format() >= Formats.MESSAGE_TIMES
+                format >= Formats.MESSAGE_TIMES
                     ? SavedMessage.times(saved)
                     : MessageTimes.NONE)
             .binary(SavedMessage.isBinary(saved));
@@ -175,7 +177,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   /** Returns the state. The log must continue after {@link #lastIndex} and {@link #timeMillis}. */
   public QueueState finish() {
     endTopic();
-    state.restoreTime(timeMillis);
+    state.restored(format, ClusterIdentity.NONE, timeMillis);
     return state;
   }
 
@@ -191,7 +193,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
 
   private void endTopic() {
     if (topic != null) {
-      state.restore(topic);
+      state.topics.add(topic);
       appended.clear();
     }
   }

@@ -17,16 +17,18 @@ final class Delivery {
 
   private final int max;
   private final int maxBytes;
+  private final int tag;
   private final List<Reference> messages = new ArrayList<>();
   private long bytes;
 
   Delivery(int max) {
-    this(max, MAX_BYTES);
+    this(max, MAX_BYTES, Receipt.NO_TAG);
   }
 
-  Delivery(int max, int maxBytes) {
+  Delivery(int max, int maxBytes, int tag) {
     this.max = max;
     this.maxBytes = maxBytes;
+    this.tag = tag;
   }
 
   static int maxBytes(Command.Lease lease) {
@@ -39,7 +41,7 @@ final class Delivery {
   }
 
   void add(QueuedMessage message, int attempt) {
-    Receipt receipt = new Receipt(message.id(), attempt);
+    Receipt receipt = new Receipt(message.id(), attempt, tag);
     messages.add(
         new Reference(
             receipt,

@@ -42,11 +42,12 @@ record Departures(
     return result(delivery);
   }
 
-  Result lease(Lease lease, long timeMillis, int format) {
+  /** Leases messages, whose receipts get the tag of the cluster. */
+  Result lease(Lease lease, long timeMillis, int format, int tag) {
     long askedMillis =
         lease.leaseMillis() == Lease.OF_TOPIC ? settings.leaseMillis() : lease.leaseMillis();
     long untilMillis = timeMillis + Math.clamp(askedMillis, 1, TopicQueue.MAX_WAIT_MILLIS);
-    Delivery delivery = new Delivery(lease.max(), Delivery.maxBytes(lease));
+    Delivery delivery = new Delivery(lease.max(), Delivery.maxBytes(lease), tag);
     List<Timed> earlier = messages.leasedBy(lease, timeMillis);
     if (!earlier.isEmpty()) {
       for (Timed each : earlier.subList(0, Math.min(lease.max(), earlier.size()))) {

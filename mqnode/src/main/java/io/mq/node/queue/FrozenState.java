@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Result;
@@ -51,13 +52,9 @@ public record FrozenState(
     for (TopicQueue.Snapshot topic : topics) {
       TopicMessages.Snapshot messages = topic.messages();
       for (MessageQueue.Snapshot queue : messages.ready()) {
-        queue
-            .fresh()
-            .forEach(
-                message -> {
-                  visitor.accept(message.index(), message.position(), message.size());
-                  return true;
-                });
+        for (MessageChunks.Cursor message : queue.fresh()) {
+          visitor.accept(message.index(), message.position(), message.size());
+        }
         queue.added().forEach((_, message) -> visit(message.body(), visitor));
       }
       messages.leased().forEach((_, lease) -> visit(lease.message().body(), visitor));
@@ -88,34 +85,26 @@ public record FrozenState(
     backup.time(timeMillis);
     for (TopicQueue.Snapshot topic : topics) {
       backup.topic(topic.name(), topic.nextId(), topic.settings().toTexts());
+      TopicMessages.Snapshot messages = topic.messages();
       IdMap.Visitor<QueuedMessage, E> writer =
           (_, message) -> save(message, Optional.empty(), topic, backup, bodies);
       // In the order in which BackupLoader can append most of them.
-      for (MessageQueue.Snapshot queue : topic.messages().ready()) {
-        queue
-            .fresh()
-            .forEach(
-                message -> {
-                  writer.accept(0, message.message());
-                  return true;
-                });
+      for (MessageQueue.Snapshot queue : messages.ready()) {
+        for (MessageChunks.Cursor each : queue.fresh()) {
+          writer.accept(0, each.message());
+        }
         queue.added().forEach(writer);
       }
-      topic.messages().leased().forEach((id, lease) -> writer.accept(id, lease.message()));
-      topic
-          .messages()
-          .delayed()
-          .forEach(
-              (id, delayed) ->
-                  save(
-                      delayed.message(),
-                      Optional.of(
-                          id < topic.messages().oldDelayFrom()
-                              ? delayed.untilMillis()
-                              : delayed.dueWith(topic.settings().delayMillis())),
-                      topic,
-                      backup,
-                      bodies));
+      messages.leased().forEach((id, lease) -> writer.accept(id, lease.message()));
+      IdMap.Visitor<Timed, E> delayedWriter =
+          (id, delayed) -> {
+            long dueMillis =
+                id < messages.oldDelayFrom()
+                    ? delayed.untilMillis()
+                    : delayed.dueWith(topic.settings().delayMillis());
+            save(delayed.message(), Optional.of(dueMillis), topic, backup, bodies);
+          };
+      messages.delayed().forEach(delayedWriter);
       for (int i = 0; i < topic.recent().size(); i++) {
         RecentIds.Recent id = topic.recent().get(i);
         backup.recentId(new BackupId(id.messageId(), id.untilMillis(), id.high(), id.low()));

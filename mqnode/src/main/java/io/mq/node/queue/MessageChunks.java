@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -256,7 +257,7 @@ final class MessageChunks {
    * @param first the first message. There must be one
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record Snapshot(QueuedMessage first, long size, List<byte[]> chunks, int[] used, int offset) {
+  record Snapshot(QueuedMessage first, long size, List<byte[]> chunks, int[] used, int offset) implements Iterable<Cursor> {
 
     /** Creates a snapshot from what {@link #first}, {@link #size} and {@link #encoded} returned. */
     Snapshot(QueuedMessage first, long size, List<byte[]> encoded) {
@@ -273,31 +274,34 @@ final class MessageChunks {
       return encoded;
     }
 
-    /**
-     * Receives messages.
-     *
-     * @param <E> thrown on failure
-     */
-    @FunctionalInterface
-    interface Visitor<E extends Exception> {
-      /** Takes a message, which is valid during the call. Returns false to stop. */
-      boolean accept(Cursor message) throws E;
-    }
+    /** Steps through the messages in order. Each is valid until the next step. */
+    @Override
+    public Iterator<Cursor> iterator() {
+      return new Iterator<>() {
+        private Cursor cursor;
+        private long left = size;
+        private int chunk;
 
-    /** Visits the messages in order. */
-    <E extends Exception> void forEach(Visitor<E> visitor) throws E {
-      if (size == 0) {
-        return;
-      }
-      Cursor cursor = new Cursor(first, offset);
-      int chunk = 0;
-      for (long left = size - 1; visitor.accept(cursor) && left > 0; left--) {
-        if (cursor.offset == used[chunk]) {
-          chunk++;
-          cursor.offset = 0;
+        @Override
+        public boolean hasNext() {
+          return left > 0;
         }
-        cursor.read(chunks.get(chunk));
-      }
+
+        @Override
+        public Cursor next() {
+          left--;
+          if (cursor == null) {
+            cursor = new Cursor(first, offset);
+            return cursor;
+          }
+          if (cursor.offset == used[chunk]) {
+            chunk++;
+            cursor.offset = 0;
+          }
+          cursor.read(chunks.get(chunk));
+          return cursor;
+        }
+      };
     }
   }
 }

@@ -97,18 +97,17 @@ final class MessageQueue {
         left--;
       }
     }
-    int[] leftFresh = {max};
-    fresh
-        .snapshot()
-        .forEach(
-            cursor -> {
-              QueuedMessage message = cursor.message();
-              if (test.test(message)) {
-                visitor.accept(message);
-                leftFresh[0]--;
-              }
-              return leftFresh[0] > 0;
-            });
+    left = max;
+    for (MessageChunks.Cursor cursor : fresh.snapshot()) {
+      QueuedMessage message = cursor.message();
+      if (test.test(message)) {
+        visitor.accept(message);
+        left--;
+      }
+      if (left <= 0) {
+        break;
+      }
+    }
   }
 
   List<Snapshot> snapshot() {

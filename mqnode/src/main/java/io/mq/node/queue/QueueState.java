@@ -3,12 +3,9 @@ package io.mq.node.queue;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
-import io.mq.node.queue.command.Command.Acknowledge;
 import io.mq.node.queue.command.Command.ChangeFormat;
 import io.mq.node.queue.command.Command.ChangeSettings;
 import io.mq.node.queue.command.Command.CloseSession;
-import io.mq.node.queue.command.Command.CreateTopic;
-import io.mq.node.queue.command.Command.DeleteTopic;
 import io.mq.node.queue.command.Command.Extend;
 import io.mq.node.queue.command.Command.Get;
 import io.mq.node.queue.command.Command.InSession;
@@ -16,10 +13,8 @@ import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.Command.OpenSession;
 import io.mq.node.queue.command.Command.Purge;
 import io.mq.node.queue.command.Command.Put;
-import io.mq.node.queue.command.Command.Redrive;
 import io.mq.node.queue.command.Command.RemoveExpired;
 import io.mq.node.queue.command.Command.RetriablePut;
-import io.mq.node.queue.command.Command.Return;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
@@ -83,9 +78,11 @@ public class QueueState {
     }
   }
 
-  private final Topics topics = new Topics();
-  private final Sessions sessions = new Sessions();
-  private final RecentIds retriablePuts = new RecentIds();
+  // Those who restore a state fill these three, and then call restored().
+  final Topics topics = new Topics();
+  final Sessions sessions = new Sessions();
+  final RecentIds retriablePuts = new RecentIds();
+
   private final Growth growth = new Growth(topics);
   private int format = Formats.FIRST;
   private ClusterIdentity identity = ClusterIdentity.NONE;
@@ -101,7 +98,7 @@ public class QueueState {
     timeMillis = Math.max(timeMillis, entryTimeMillis);
     sessions.expire(timeMillis);
     retriablePuts.expire(timeMillis);
-    topics.begin(timeMillis, format);
+    topics.begin(timeMillis, format, identity);
     return switch (command) {
       case RemoveExpired _ -> topics.pass();
       case ChangeFormat(int newer, ClusterIdentity offered) -> {
@@ -123,13 +120,8 @@ public class QueueState {
       case InSession wrapped -> applyOnce(wrapped, index);
       case RetriablePut retriable -> putOnce(retriable, index);
       case Command.Once once -> applyOnce(once, index);
-      case TopicCommand topicCommand -> applyToTopic(topicCommand, index);
+      case TopicCommand topicCommand -> topics.apply(topicCommand, index, true);
     };
-  }
-
-  private Result applyToTopic(TopicCommand command, long index) {
-    ReceiptTags tags = new ReceiptTags(identity);
-    return tags.outward(command, topics.apply(tags.inward(command), index, format));
   }
 
   /**
@@ -166,12 +158,7 @@ public class QueueState {
             ? refused(Refusal.SEQUENCE_TOO_OLD)
             : Optional.empty();
       }
-      case TopicCommand topicCommand -> {
-        ReceiptTags tags = new ReceiptTags(identity);
-        yield topics
-            .preview(tags.inward(topicCommand), atMillis, format)
-            .map(answer -> tags.outward(topicCommand, answer));
-      }
+      case TopicCommand topicCommand -> topics.preview(topicCommand, atMillis, format, identity);
     };
   }
 
@@ -192,30 +179,17 @@ public class QueueState {
 
   /** Returns an upper bound for the bytes of messages in the answer to {@code command}. */
   public long maxDeliveredBytes(Command command) {
-    return switch (command) {
-      case InSession in ->
-          remembered(in)
-              .map(Result::deliveredBytes)
-              .orElseGet(() -> maxDeliveredBytes(in.command()));
-      case Get(String name, int max, _) -> maxDeliveredBytes(name, max, Delivery.MAX_BYTES);
-      case Lease lease -> maxDeliveredBytes(lease.topic(), lease.max(), Delivery.maxBytes(lease));
-      case RemoveExpired _,
-          ChangeFormat _,
-          OpenSession _,
-          CloseSession _,
-          CreateTopic _,
-          ChangeSettings _,
-          DeleteTopic _,
-          Put _,
-          RetriablePut _,
-          Command.Once _,
-          Acknowledge _,
-          Return _,
-          Extend _,
-          Purge _,
-          Redrive _ ->
-          0;
-    };
+    if (command instanceof InSession in) {
+      return remembered(in)
+          .map(Result::deliveredBytes)
+          .orElseGet(() -> maxDeliveredBytes(in.command()));
+    }
+    if (command instanceof Get(String name, int max, _)) {
+      return maxDeliveredBytes(name, max, Delivery.MAX_BYTES);
+    }
+    return command instanceof Lease lease
+        ? maxDeliveredBytes(lease.topic(), lease.max(), Delivery.maxBytes(lease))
+        : 0;
   }
 
   /**
@@ -430,39 +404,11 @@ public class QueueState {
     return new StateReader<>(source).read(newestFormat);
   }
 
-  /** Sets the format of a state being restored. */
-  void restoreFormat(int restored) {
-    format = restored;
-  }
-
-  /** Sets the identity of a state being restored. */
-  void restore(ClusterIdentity restored) {
-    identity = restored;
-  }
-
-  /** Sets the log time of a state being restored. */
-  void restoreTime(long millis) {
-    timeMillis = millis;
-  }
-
-  /** Adds a topic after all others to a state being restored. */
-  void restore(TopicQueue topic) {
-    topics.add(topic);
-  }
-
-  /** Adds a session to a state being restored. */
-  void restore(Sessions.Snapshot session) {
-    sessions.restore(session);
-  }
-
-  /** Adds the deleted topics to a state being restored. */
-  void restore(DeletedTopics.Snapshot deleted) {
-    topics.deleted().restore(deleted);
-  }
-
-  /** Returns the recent retriable puts, to restore them. */
-  RecentIds retriablePuts() {
-    return retriablePuts;
+  /** Completes a state that is being restored. */
+  void restored(int format, ClusterIdentity identity, long timeMillis) {
+    this.format = format;
+    this.identity = identity;
+    this.timeMillis = timeMillis;
   }
 
   private long maxDeliveredBytes(String name, int max, int maxBytes) {
@@ -499,7 +445,7 @@ public class QueueState {
     if (!in.addsContent() && !sessions.hasRoom(heldBytes, in.maxAnswerBytes())) {
       return new Result.Refused(Refusal.SESSIONS_FULL);
     }
-    Result result = withoutTimes(applyToTopic(in.command(), index));
+    Result result = withoutTimes(topics.apply(in.command(), index, true));
     if (isFinal(in, result)) {
       sessions.remember(session, new Sessions.Remembered(in.sequence(), request, result));
     }
@@ -523,7 +469,7 @@ public class QueueState {
         case TopicCommand _ -> new Result.TopicChanged();
       };
     }
-    Result result = applyToTopic(once.command(), index);
+    Result result = topics.apply(once.command(), index, true);
     boolean failed =
         result instanceof Result.Refused
             || (result instanceof Result.ReceiptsChecked checked && !checked.stale().isEmpty());
@@ -583,7 +529,7 @@ public class QueueState {
     if (earlier.isPresent()) {
       return new Result.Appended(earlier.getAsLong(), messages.size());
     }
-    Result result = topics.putWithoutIds(topic, messages, index, format);
+    Result result = topics.apply(retriable.put(), index, false);
     // With duplicates, an attempt from before the upgrade was an ordinary put: the topic has its
     // ids.
     if (result instanceof Result.Appended appended && appended.duplicates().isEmpty()) {

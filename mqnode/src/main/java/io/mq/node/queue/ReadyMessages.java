@@ -32,7 +32,7 @@ sealed interface ReadyMessages permits SplitQueue, GroupedQueues {
    * Makes the messages of one group the next ones, if messages are ordered by group, or the oldest
    * ones again. The group must not be held back.
    */
-  void continueWith(Optional<Fingerprint> group);
+  default void continueWith(Optional<Fingerprint> group) {}
 
   /**
    * Makes {@link #first} and {@link #take} pass over binary messages, or ends that. If messages are
@@ -65,10 +65,10 @@ sealed interface ReadyMessages permits SplitQueue, GroupedQueues {
   void add(QueuedMessage message);
 
   /** Holds a group back while a message of it is on lease, if messages are ordered by group. */
-  void hold(Fingerprint group);
+  default void hold(Fingerprint group) {}
 
   /** Ends a {@link #hold}. */
-  void release(Fingerprint group);
+  default void release(Fingerprint group) {}
 
   /**
    * Returns the message of an expired lease, if it was not delivered again. Never finds one if

@@ -2,8 +2,10 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.AheadLeases;
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Handling;
+import io.mq.node.queue.command.Command.ReceiptCommand;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.shared.wire.Formats;
@@ -11,54 +13,59 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Acknowledges, returns and extends the leases of one topic by their receipts. Serves one command.
  *
- * @param acceptsExpired whether the receipt of an expired lease works until the next delivery
- * @param comesBack selects the acknowledged messages that are delivered once more
+ * @param identity of the cluster. The receipts of another one are stale, whatever they name
  */
-record Receipts(
-    TopicMessages messages,
-    boolean acceptsExpired,
-    int format,
-    Predicate<QueuedMessage> comesBack) {
+record Receipts(TopicQueue topic, ReceiptCommand command, ClusterIdentity identity, int format) {
 
-  Result acknowledge(List<Receipt> receipts) {
-    return settle(
-        receipts,
-        acceptsExpired,
-        message -> {
-          // A message that was handled has had its delivery, just like one that has failed.
-          QueuedMessage handled = reported(message, Handling.FAILED);
-          if (comesBack.test(handled)) {
-            messages.add(handled);
-          }
-        });
+  /** Removes the message of each valid receipt from the topic, and does what the command says. */
+  Result settle(long timeMillis) {
+    Consumer<QueuedMessage> next =
+        switch (command) {
+          case Command.Acknowledge _ -> this::acknowledge;
+          case Command.Return _ -> this::giveBack;
+          case Command.Extend extend -> message -> extend(message, extend, timeMillis);
+        };
+    List<Receipt> honoured = new ArrayList<>();
+    List<Receipt> stale = new ArrayList<>();
+    for (Receipt receipt : command.receipts()) {
+      Optional<QueuedMessage> taken =
+          identity.mayHaveIssued(receipt) ? take(receipt) : Optional.empty();
+      taken.ifPresent(next);
+      (taken.isPresent() ? honoured : stale).add(receipt);
+    }
+    return new Result.ReceiptsChecked(honoured, stale);
   }
 
-  Result giveBack(List<Receipt> receipts) {
-    return settle(
-        receipts,
-        changesExpired(),
-        message -> messages.add(message.with(message.ahead().givenBack())));
+  private Optional<QueuedMessage> take(Receipt receipt) {
+    Optional<QueuedMessage> leased = topic.messages().takeLeased(receipt);
+    return leased.isEmpty() && acceptsExpired() ? topic.messages().takeExpired(receipt) : leased;
   }
 
-  /** Lets leases end at another time. */
-  Result extend(Command.Extend extend, long timeMillis) {
-    long untilMillis = timeMillis + Math.min(extend.leaseMillis(), TopicQueue.MAX_WAIT_MILLIS);
-    return settle(
-        extend.receipts(),
-        changesExpired(),
-        leased -> {
-          QueuedMessage message = reported(leased, extend.handling());
-          if (extend.leaseMillis() > 0) {
-            messages.lease(new Timed(message, untilMillis));
-          } else {
-            messages.add(message.with(message.ahead().givenBack()));
-          }
-        });
+  private void acknowledge(QueuedMessage message) {
+    // A message that was handled has had its delivery, just like one that has failed.
+    QueuedMessage handled = reported(message, Handling.FAILED);
+    if (topic.comesBack(handled)) {
+      topic.messages().add(handled);
+    }
+  }
+
+  private void giveBack(QueuedMessage message) {
+    topic.messages().add(message.with(message.ahead().givenBack()));
+  }
+
+  /** Lets a lease end at another time. */
+  private void extend(QueuedMessage leased, Command.Extend extend, long timeMillis) {
+    QueuedMessage message = reported(leased, extend.handling());
+    if (extend.leaseMillis() > 0) {
+      long millis = Math.min(extend.leaseMillis(), TopicQueue.MAX_WAIT_MILLIS);
+      topic.messages().lease(new Timed(message, timeMillis + millis));
+    } else {
+      giveBack(message);
+    }
   }
 
   private static QueuedMessage reported(QueuedMessage message, Handling handling) {
@@ -67,39 +74,24 @@ record Receipts(
     return handling == Handling.BINARY ? counted.binary(true) : counted;
   }
 
-  /** Returns true if {@link #acknowledge} would honour no receipt. */
-  boolean nothingToAcknowledge(List<Receipt> receipts, long timeMillis) {
-    return receipts.stream().noneMatch(receipt -> isValid(receipt, timeMillis, acceptsExpired));
+  /** Returns the answer of {@link #settle} if that would honour no receipt. */
+  Optional<Result> preview(long timeMillis) {
+    return command.receipts().stream()
+            .anyMatch(receipt -> identity.mayHaveIssued(receipt) && isValid(receipt, timeMillis))
+        ? Optional.empty()
+        : Optional.of(new Result.ReceiptsChecked(List.of(), command.receipts()));
   }
 
-  /** Returns true if {@link #giveBack} and {@link #extend} would honour no receipt. */
-  boolean nothingToChange(List<Receipt> receipts, long timeMillis) {
-    return receipts.stream().noneMatch(receipt -> isValid(receipt, timeMillis, changesExpired()));
-  }
-
-  private boolean changesExpired() {
-    return acceptsExpired && format >= Formats.LIKE_SQS;
-  }
-
-  /** Removes the message of each valid receipt from the topic, and hands it to {@code next}. */
-  private Result settle(List<Receipt> receipts, boolean orExpired, Consumer<QueuedMessage> next) {
-    List<Receipt> honoured = new ArrayList<>();
-    List<Receipt> stale = new ArrayList<>();
-    for (Receipt receipt : receipts) {
-      Optional<QueuedMessage> taken = messages.takeLeased(receipt);
-      if (taken.isEmpty() && orExpired) {
-        taken = messages.takeExpired(receipt);
-      }
-      taken.ifPresent(next);
-      (taken.isPresent() ? honoured : stale).add(receipt);
-    }
-    return new Result.ReceiptsChecked(honoured, stale);
-  }
-
-  private boolean isValid(Receipt receipt, long timeMillis, boolean orExpired) {
-    Optional<Timed> lease = messages.findLease(receipt);
-    return orExpired
-        ? lease.isPresent() || messages.findExpired(receipt).isPresent()
+  private boolean isValid(Receipt receipt, long timeMillis) {
+    Optional<Timed> lease = topic.messages().findLease(receipt);
+    return acceptsExpired()
+        ? lease.isPresent() || topic.messages().findExpired(receipt).isPresent()
         : lease.isPresent() && lease.get().untilMillis() > timeMillis;
+  }
+
+  /** Returns true if the receipt of an expired lease works until the next delivery. */
+  private boolean acceptsExpired() {
+    return topic.settings().acceptsExpired()
+        && (command instanceof Command.Acknowledge || format >= Formats.LIKE_SQS);
   }
 }

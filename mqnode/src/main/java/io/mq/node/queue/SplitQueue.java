@@ -103,15 +103,6 @@ final class SplitQueue implements ReadyMessages {
   }
 
   @Override
-  public void continueWith(Optional<Fingerprint> group) {}
-
-  @Override
-  public void hold(Fingerprint group) {}
-
-  @Override
-  public void release(Fingerprint group) {}
-
-  @Override
   public Optional<QueuedMessage> find(Receipt receipt) {
     Optional<QueuedMessage> found = text.find(receipt);
     return found.isPresent() || binary == null ? found : binary.find(receipt);

@@ -45,11 +45,9 @@ final class StateReader<E extends Exception> {
       if (format > newestFormat) {
         throw new QueueState.NewerFormatException(format);
       }
-      QueueState state = new QueueState();
-      state.restoreFormat(format);
-      state.restoreTime(getLong());
+      long timeMillis = getLong();
       long hash = getLong();
-      readContent(state);
+      QueueState state = content(timeMillis);
       if (state.stateHash() != hash) {
         throw new DamagedException("the state does not match its hash");
       }
@@ -59,7 +57,8 @@ final class StateReader<E extends Exception> {
     }
   }
 
-  private void readContent(QueueState state) throws E, DamagedException {
+  private QueueState content(long timeMillis) throws E, DamagedException {
+    QueueState state = new QueueState();
     long createdBefore = -1;
     for (int left = getCount(); left > 0; left--) {
       String name = getText();
@@ -68,7 +67,7 @@ final class StateReader<E extends Exception> {
         throw new DamagedException("topic " + name + " is out of order");
       }
       createdBefore = created;
-      state.restore(topic(name, created, TopicSettings.ofTexts(texts())));
+      state.topics.add(topic(name, created, TopicSettings.ofTexts(texts())));
     }
     long idBefore = -1;
     for (int left = getCount(); left > 0; left--) {
@@ -77,20 +76,23 @@ final class StateReader<E extends Exception> {
         throw new DamagedException("session " + session.id() + " is out of order");
       }
       idBefore = session.id();
-      state.restore(session);
+      state.sessions.restore(session);
     }
     if (format >= Formats.STRONG_HASHES) {
-      recent(state.retriablePuts());
+      recent(state.retriablePuts);
     }
     if (format >= Formats.MESSAGE_TIMES) {
-      state.restore(deleted());
+      state.topics.deleted().restore(deleted());
     }
-    if (format >= Formats.IDENTITY) {
-      state.restore(new ClusterIdentity(getLong(), number(1).get(0) != 0));
-    }
+    ClusterIdentity identity =
+        format >= Formats.IDENTITY
+            ? new ClusterIdentity(getLong(), number(1).get(0) != 0)
+            : ClusterIdentity.NONE;
     if (!isAtEnd()) {
       throw new DamagedException("unexpected bytes after the end of the state");
     }
+    state.restored(format, identity, timeMillis);
+    return state;
   }
 
   private DeletedTopics.Snapshot deleted() throws E, DamagedException {
@@ -157,12 +159,9 @@ final class StateReader<E extends Exception> {
     for (int left = getCount(); left > 0; left--) {
       chunks.add(getBytes());
     }
-    new MessageChunks.Snapshot(first, size, chunks)
-        .forEach(
-            message -> {
-              messages.append(message.message());
-              return true;
-            });
+    for (MessageChunks.Cursor each : new MessageChunks.Snapshot(first, size, chunks)) {
+      messages.append(each.message());
+    }
   }
 
   private Timed timed() throws E, DamagedException {

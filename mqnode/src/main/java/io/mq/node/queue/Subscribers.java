@@ -19,24 +19,19 @@ final class Subscribers {
 
   /** Adds a topic if it has a source. */
   void add(TopicQueue topic) {
-    topic
-        .source()
-        .ifPresent(
-            source ->
-                bySource.computeIfAbsent(source, _ -> new TreeMap<>()).put(topic.name(), topic));
+    if (topic.source().isPresent()) {
+      bySource.computeIfAbsent(topic.source().get(), _ -> new TreeMap<>()).put(topic.name(), topic);
+    }
   }
 
   /** Removes a topic. Call this before its source changes. */
   void remove(TopicQueue topic) {
-    topic
-        .source()
-        .ifPresent(
-            source -> {
-              Map<String, TopicQueue> others = bySource.get(source);
-              others.remove(topic.name());
-              if (others.isEmpty()) {
-                bySource.remove(source);
-              }
-            });
+    if (topic.source().isPresent()) {
+      Map<String, TopicQueue> others = bySource.get(topic.source().get());
+      others.remove(topic.name());
+      if (others.isEmpty()) {
+        bySource.remove(topic.source().get());
+      }
+    }
   }
 }

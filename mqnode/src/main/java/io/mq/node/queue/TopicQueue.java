@@ -377,13 +377,11 @@ final class TopicQueue {
     return new Result.Counted(count);
   }
 
-  /** Returns what acknowledges, returns and extends the leases of this topic. */
-  Receipts receipts(int format) {
-    return new Receipts(messages, settings.acceptsExpired(), format, this::comesBack);
-  }
-
-  /** A duplicate must not become a dead letter: its consumer has done nothing wrong. */
-  private boolean comesBack(QueuedMessage acknowledged) {
+  /**
+   * Returns true if an acknowledged message is delivered once more. A duplicate must not become a
+   * dead letter: its consumer has done nothing wrong.
+   */
+  boolean comesBack(QueuedMessage acknowledged) {
     return Faithful.appliesTo(settings)
         && faithful().repeats(acknowledged)
         && !isSpent(acknowledged);

@@ -1,20 +1,18 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.TopicQueue.Clock;
-import io.mq.node.queue.command.Command.Acknowledge;
+import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command.ChangeSettings;
 import io.mq.node.queue.command.Command.CreateTopic;
 import io.mq.node.queue.command.Command.DeleteTopic;
-import io.mq.node.queue.command.Command.Extend;
 import io.mq.node.queue.command.Command.Get;
 import io.mq.node.queue.command.Command.Lease;
 import io.mq.node.queue.command.Command.Purge;
 import io.mq.node.queue.command.Command.Put;
+import io.mq.node.queue.command.Command.ReceiptCommand;
 import io.mq.node.queue.command.Command.Redrive;
-import io.mq.node.queue.command.Command.Return;
 import io.mq.node.queue.command.Command.TopicCommand;
 import io.mq.node.queue.command.Message;
-import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.TopicSettings;
@@ -40,9 +38,10 @@ final class Topics {
   private final Subscribers subscribers = new Subscribers();
   private final DeletedTopics deleted = new DeletedTopics();
 
-  /** Log time of the command that is being applied. */
+  // What holds for the command that is being applied.
   private long timeMillis;
-
+  private int format;
+  private ClusterIdentity identity;
   private Slice slice;
 
   private Set<String> filledTopics = Collections.emptySet();
@@ -97,9 +96,11 @@ final class Topics {
   }
 
   /** Must be called before each command, with its log time. */
-  void begin(long commandMillis, int format) {
+  void begin(long timeMillis, int format, ClusterIdentity identity) {
+    this.timeMillis = timeMillis;
+    this.format = format;
+    this.identity = identity;
     slice = new Slice(format);
-    timeMillis = commandMillis;
     filledTopics = Collections.emptySet();
   }
 
@@ -159,7 +160,12 @@ final class Topics {
     return everLeased;
   }
 
-  Result apply(TopicCommand command, long index, int format) {
+  /**
+   * Applies a command.
+   *
+   * @param remembersIds false if the deduplication ids of a put are only compared with earlier ones
+   */
+  Result apply(TopicCommand command, long index, boolean remembersIds) {
     TopicQueue topic = topics.get(command.topic());
     if (command instanceof CreateTopic(String name, TopicSettings settings)) {
       if (topic != null) {
@@ -188,33 +194,19 @@ final class Topics {
       subscribers.remove(topic);
       return new Result.TopicChanged();
     }
-    Result result = slice.isCut() ? Result.Refused.BEHIND : change(topic, command, index, format);
+    Result result = slice.isCut() ? Result.Refused.BEHIND : change(topic, command, index, remembersIds);
     count(topic, 1);
     return result;
   }
 
-  /** Applies a put whose deduplication ids are compared with earlier ones, but not remembered. */
-  Result putWithoutIds(TopicQueue topic, List<Message> messages, long index, int format) {
-    count(topic, -1);
-    topic.pass(timeMillis, slice);
-    Result result =
-        slice.isCut()
-            ? Result.Refused.BEHIND
-            : put(topic, new PreparedPut(messages, format), false, index);
-    count(topic, 1);
-    return result;
-  }
-
-  private Result change(TopicQueue topic, TopicCommand command, long index, int format) {
+  private Result change(TopicQueue topic, TopicCommand command, long index, boolean remembersIds) {
     return switch (command) {
       case CreateTopic _, DeleteTopic _ -> throw new IllegalStateException("handled by the caller");
       case Put(_, List<Message> messages) ->
-          put(topic, new PreparedPut(messages, format), true, index);
-      case Get get -> departures(topic, format).get(get);
-      case Lease lease -> departures(topic, format).lease(lease, timeMillis, format);
-      case Acknowledge(_, List<Receipt> receipts) -> topic.receipts(format).acknowledge(receipts);
-      case Return(_, List<Receipt> receipts) -> topic.receipts(format).giveBack(receipts);
-      case Extend extend -> topic.receipts(format).extend(extend, timeMillis);
+          put(topic, new PreparedPut(messages, format), remembersIds, index);
+      case Get get -> departures(topic).get(get);
+      case Lease lease -> departures(topic).lease(lease, timeMillis, format, identity.tag());
+      case ReceiptCommand each -> new Receipts(topic, each, identity, format).settle(timeMillis);
       case ChangeSettings(_, TopicSettings expected, TopicSettings settings) -> {
         subscribers.remove(topic);
         Result changed = topic.change(expected, settings, timeMillis, slice);
@@ -222,7 +214,7 @@ final class Topics {
         yield changed;
       }
       case Purge _ -> topic.purge(timeMillis, format);
-      case Redrive redrive -> redrive(topic, redrive, format);
+      case Redrive redrive -> redrive(topic, redrive);
     };
   }
 
@@ -262,7 +254,7 @@ final class Topics {
     return Stream.concat(Stream.of(topic), subscribers.of(topic.name()).stream());
   }
 
-  private Result redrive(TopicQueue source, Redrive redrive, int format) {
+  private Result redrive(TopicQueue source, Redrive redrive) {
     long movable = 0;
     for (Map.Entry<String, Long> origin : source.messages().origins().entrySet()) {
       TopicQueue target = topics.get(redrive.target().orElse(origin.getKey()));
@@ -273,7 +265,7 @@ final class Topics {
     }
     return slice.isCut()
         ? Result.Refused.BEHIND
-        : departures(source, format).redrive(redrive, movable);
+        : departures(source).redrive(redrive, movable);
   }
 
   /**
@@ -286,7 +278,7 @@ final class Topics {
     }
   }
 
-  private Departures departures(TopicQueue source, int format) {
+  private Departures departures(TopicQueue source) {
     Departures.Transfer transfer =
         (message, deadLetter, name) -> {
           TopicQueue target = topics.get(name);
@@ -331,7 +323,7 @@ final class Topics {
   }
 
   /** See {@link QueueState#preview}. */
-  Optional<Result> preview(TopicCommand command, long atMillis, int format) {
+  Optional<Result> preview(TopicCommand command, long atMillis, int format, ClusterIdentity identity) {
     TopicQueue topic = topics.get(command.topic());
     if (command instanceof CreateTopic) {
       return topic == null ? Optional.empty() : refused(Refusal.TOPIC_EXISTS);
@@ -349,12 +341,7 @@ final class Topics {
       case Lease lease when !topic.messages().leasedBy(lease, atMillis).isEmpty() ->
           Optional.empty();
       case Get _, Lease _ -> emptyAt(topic, command.onlyText(), atMillis);
-      case Acknowledge(_, List<Receipt> receipts) ->
-          stale(topic.receipts(format).nothingToAcknowledge(receipts, atMillis), receipts);
-      case Return(_, List<Receipt> receipts) ->
-          stale(topic.receipts(format).nothingToChange(receipts, atMillis), receipts);
-      case Extend(_, List<Receipt> receipts, _, _) ->
-          stale(topic.receipts(format).nothingToChange(receipts, atMillis), receipts);
+      case ReceiptCommand each -> new Receipts(topic, each, identity, format).preview(atMillis);
     };
   }
 
@@ -379,12 +366,6 @@ final class Topics {
             || (onlyText && topic.hasExpired(atMillis))
         ? Optional.empty()
         : refused(Refusal.QUEUE_EMPTY);
-  }
-
-  private static Optional<Result> stale(boolean areStale, List<Receipt> receipts) {
-    return areStale
-        ? Optional.of(new Result.ReceiptsChecked(List.of(), receipts))
-        : Optional.empty();
   }
 
   private static Optional<Result> refused(Refusal reason) {

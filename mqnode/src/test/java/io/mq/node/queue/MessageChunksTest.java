@@ -57,9 +57,7 @@ class MessageChunksTest {
       assertEquals(plain.size(), chunks.size());
     }
     assertEquals(new ArrayList<>(plain), content(chunks.snapshot()));
-    List<QueuedMessage> first = new ArrayList<>();
-    chunks.snapshot().forEach(cursor -> first.add(cursor.message()) && first.size() < 5);
-    assertEquals(plain.stream().limit(5).toList(), first);
+    assertEquals(plain.getFirst(), chunks.snapshot().iterator().next().message());
   }
 
   @Test

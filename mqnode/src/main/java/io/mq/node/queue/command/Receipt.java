@@ -9,17 +9,12 @@ package io.mq.node.queue.command;
  */
 public record Receipt(long messageId, int attempt, int tag) {
 
-  /** The tag of a cluster without an identity, and of every receipt inside a topic. */
+  /** The tag of a cluster without an identity, and of every answer but that to a lease. */
   public static final int NO_TAG = 0;
 
   /** Creates a receipt without a tag. */
   public Receipt(long messageId, int attempt) {
     this(messageId, attempt, NO_TAG);
-  }
-
-  /** Returns this receipt with another tag. */
-  public Receipt withTag(int other) {
-    return new Receipt(messageId, attempt, other);
   }
 
   /** Returns what follows the attempt in the texts that clients get: a dash and the tag, if any. */

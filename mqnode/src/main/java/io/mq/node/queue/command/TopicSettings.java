@@ -109,20 +109,9 @@ public record TopicSettings(
 
   /** Returns a copy with other attributes. */
   public TopicSettings withAttributes(SortedMap<String, String> others) {
-    return new TopicSettings(
-        delayMillis,
-        timeToLiveMillis,
-        leaseMillis,
-        deadLetters,
-        limits,
-        ordered,
-        deduplication,
-        acceptsExpired,
-        source,
-        publishesOnly,
-        deadLettersKeepAge,
-        faithfulSeed,
-        others);
+    SortedMap<String, String> texts = allTexts();
+    others.forEach((name, value) -> texts.put(ATTRIBUTE + name, value));
+    return ofTexts(texts);
   }
 
   /** Returns a copy with one setting changed, by its name and value in {@link #toTexts}. */
