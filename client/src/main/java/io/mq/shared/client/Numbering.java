@@ -138,7 +138,8 @@ final class Numbering {
   /** Returns the call of a request that confirms all before it, or of one without a session. */
   <T> Call<T> call(Change change, long number, Call.Reader<T> reader, Deadline deadline) {
     return isSupported
-        ? new Call<>(route, change.numbered(id, number, number - 1), Retry.IN_SESSION, reader, deadline)
+        ? new Call<>(
+            route, change.numbered(id, number, number - 1), Retry.IN_SESSION, reader, deadline)
         : new Call<>(route, Change.alone(change.request()), Retry.NEVER, reader, deadline);
   }
 

@@ -124,7 +124,8 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
     answers.forEach(
         (sequence, answer) ->
             remembered.add(new Sessions.Remembered(sequence, Sessions.ANY_REQUEST, answer)));
-    state.sessions.restore(new Sessions.Snapshot(id, idleMillis, expiresMillis, lastSequence, remembered));
+    state.sessions.restore(
+        new Sessions.Snapshot(id, idleMillis, expiresMillis, lastSequence, remembered));
   }
 
   @Override
@@ -141,9 +142,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
                     ? QueuedMessage.groupOf(message, format)
                     : Fingerprint.NONE,
                 deadLetter,
-                format >= Formats.MESSAGE_TIMES
-                    ? SavedMessage.times(saved)
-                    : MessageTimes.NONE)
+                format >= Formats.MESSAGE_TIMES ? SavedMessage.times(saved) : MessageTimes.NONE)
             .binary(SavedMessage.isBinary(saved));
     Optional<Long> dueMillis = SavedMessage.dueMillis(saved);
     if (dueMillis.isPresent()) {

@@ -257,7 +257,8 @@ final class MessageChunks {
    * @param first the first message. There must be one
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  record Snapshot(QueuedMessage first, long size, List<byte[]> chunks, int[] used, int offset) implements Iterable<Cursor> {
+  record Snapshot(QueuedMessage first, long size, List<byte[]> chunks, int[] used, int offset)
+      implements Iterable<Cursor> {
 
     /** Creates a snapshot from what {@link #first}, {@link #size} and {@link #encoded} returned. */
     Snapshot(QueuedMessage first, long size, List<byte[]> encoded) {

@@ -194,7 +194,8 @@ final class Topics {
       subscribers.remove(topic);
       return new Result.TopicChanged();
     }
-    Result result = slice.isCut() ? Result.Refused.BEHIND : change(topic, command, index, remembersIds);
+    Result result =
+        slice.isCut() ? Result.Refused.BEHIND : change(topic, command, index, remembersIds);
     count(topic, 1);
     return result;
   }
@@ -263,9 +264,7 @@ final class Topics {
         makeRoom(target);
       }
     }
-    return slice.isCut()
-        ? Result.Refused.BEHIND
-        : departures(source).redrive(redrive, movable);
+    return slice.isCut() ? Result.Refused.BEHIND : departures(source).redrive(redrive, movable);
   }
 
   /**
@@ -323,7 +322,8 @@ final class Topics {
   }
 
   /** See {@link QueueState#preview}. */
-  Optional<Result> preview(TopicCommand command, long atMillis, int format, ClusterIdentity identity) {
+  Optional<Result> preview(
+      TopicCommand command, long atMillis, int format, ClusterIdentity identity) {
     TopicQueue topic = topics.get(command.topic());
     if (command instanceof CreateTopic) {
       return topic == null ? Optional.empty() : refused(Refusal.TOPIC_EXISTS);

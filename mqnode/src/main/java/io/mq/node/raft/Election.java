@@ -101,12 +101,12 @@ final class Election {
     switch (state.role) {
       case Role.Follower follower when follower.leader.isPresent() && follower.leaderReachable -> {
         long millis = (state.nowTick - follower.heardAtTick) * state.settings.tickMillis();
-        state.out.note("has not heard from leader " + follower.leader.get() + " for " + millis + "ms");
+        state.out.note(
+            "has not heard from leader " + follower.leader.get() + " for " + millis + "ms");
       }
       case Role.PreCandidate(Role.Ballot ballot, _) ->
           noteNoMajority(state.term().next(), "pre-votes", ballot);
-      case Role.Candidate(Role.Ballot ballot) ->
-          noteNoMajority(state.term(), "votes", ballot);
+      case Role.Candidate(Role.Ballot ballot) -> noteNoMajority(state.term(), "votes", ballot);
       case Role.Follower _, Role.Leader _ -> {}
     }
   }
@@ -356,8 +356,7 @@ final class Election {
   }
 
   private void countPreVotes() {
-    if (state.role instanceof Role.PreCandidate(Role.Ballot ballot, _)
-        && isWon(ballot, true)) {
+    if (state.role instanceof Role.PreCandidate(Role.Ballot ballot, _) && isWon(ballot, true)) {
       campaign(false);
     }
   }
@@ -366,14 +365,17 @@ final class Election {
     boolean ownVoteIsDurable = !state.rules.replyWaitsForHardState(state.hardStatePending());
     if (votes().filter(votes -> isWon(votes, ownVoteIsDurable)).isPresent()) {
       Collection<NodeId> granted = votes().orElseThrow().granted();
-      String and = granted.isEmpty() ? "" : granted.size() == 1 ? " and that of " : " and those of ";
+      String and =
+          granted.isEmpty() ? "" : granted.size() == 1 ? " and that of " : " and those of ";
       state.out.note("wins " + state.term() + " with its own vote" + and + names(granted));
       lead();
     }
   }
 
   private boolean isWon(Role.Ballot ballot, boolean ownVote) {
-    return state.quorum().has(node -> node.equals(state.self) ? ownVote : ballot.granted().contains(node));
+    return state
+        .quorum()
+        .has(node -> node.equals(state.self) ? ownVote : ballot.granted().contains(node));
   }
 
   private void lead() {

@@ -31,8 +31,7 @@ final class Progress {
   }
 
   /** Waits until the follower has a snapshot, because the entries it needs are compacted. */
-  private record Snapshot(LogIndex index) implements Mode {
-  }
+  private record Snapshot(LogIndex index) implements Mode {}
 
   private record Batch(LogIndex lastIndex, long bytes) {}
 

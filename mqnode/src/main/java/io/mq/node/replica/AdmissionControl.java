@@ -106,7 +106,8 @@ final class AdmissionControl {
         && command.bare() instanceof Command.Put put
         && !limits.hasRoomForIds(put, queues)) {
       return Optional.of(
-          Answer.failed(ErrorCode.QUEUES_FULL,
+          Answer.failed(
+              ErrorCode.QUEUES_FULL,
               "the deduplication ids of the last five minutes have reached their memory limit; put"
                   + " more slowly, or restart the nodes with a larger heap"));
     }
@@ -117,7 +118,8 @@ final class AdmissionControl {
     if (command.bare() instanceof Command.Put) {
       long bytes = queues.maxGrowthBytes(command, _ -> List.of());
       if (bytes > limits.maxPutBytes()) {
-        return Answer.failed(ErrorCode.TOO_LARGE,
+        return Answer.failed(
+            ErrorCode.TOO_LARGE,
             "with its copies, this put may take "
                 + (bytes >> 10)
                 + " KiB of memory, and the queues have "
@@ -220,8 +222,10 @@ final class AdmissionControl {
   void tick(QueueState queues) {
     if (environment.hasRoom() != announcedDisk) {
       announcedDisk = environment.hasRoom();
-      environment.note(announcedDisk ? "the disk has room again"
-                : "the disk is nearly full: new messages are refused until there is room");
+      environment.note(
+          announcedDisk
+              ? "the disk has room again"
+              : "the disk is nearly full: new messages are refused until there is room");
     }
     long bytes = queues.memoryBytes();
     boolean changed =
@@ -229,9 +233,12 @@ final class AdmissionControl {
     if (changed) {
       announcedFull = !announcedFull;
       String size = (bytes >> 20) + " MiB of memory";
-      environment.note(announcedFull
-          ? "the queues are full with " + size + ": new messages are refused until some are taken"
-          : "the queues have room again, with " + size + " in use");
+      environment.note(
+          announcedFull
+              ? "the queues are full with "
+                  + size
+                  + ": new messages are refused until some are taken"
+              : "the queues have room again, with " + size + " in use");
     }
   }
 }

@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 final class Deliveries {
 
   private static final Answer UNREADABLE =
-      Answer.failed(ErrorCode.OUTCOME_UNKNOWN,
+      Answer.failed(
+          ErrorCode.OUTCOME_UNKNOWN,
           "a message is in a damaged file, and no other node has sent it in time; see mqctl"
               + " explain");
 

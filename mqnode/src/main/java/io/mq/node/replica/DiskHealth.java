@@ -140,7 +140,8 @@ final class DiskHealth {
       return Optional.empty();
     }
     String why = "this node delivers no messages until another one has repaired ";
-    return Optional.of(Answer.failed(ErrorCode.BUSY, why + inMessages.get().file() + "; try again"));
+    return Optional.of(
+        Answer.failed(ErrorCode.BUSY, why + inMessages.get().file() + "; try again"));
   }
 
   private void received(NodeId from, RepairMessage message) {

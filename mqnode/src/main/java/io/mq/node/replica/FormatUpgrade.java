@@ -102,7 +102,8 @@ final class FormatUpgrade {
     String remedy =
         lacking.stream().anyMatch(newest::containsKey) ? "upgrade " : "start or upgrade ";
     return Optional.of(
-        Answer.failed(ErrorCode.NOT_UPGRADED,
+        Answer.failed(
+            ErrorCode.NOT_UPGRADED,
             feature.name()
                 + " can be used when all nodes run the new version of mq; "
                 + (lacking.isEmpty() ? "try again in a second" : remedy + names(lacking))));

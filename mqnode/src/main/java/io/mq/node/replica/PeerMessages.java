@@ -80,7 +80,8 @@ final class PeerMessages {
         step.accept(new Input.Receive(from, message));
       }
     } catch (MessageCodec.UnreadableException e) {
-      environment.observe(new ReplicaEvent.PeerNote("unreadable message from " + from + ": " + e.getMessage()));
+      environment.observe(
+          new ReplicaEvent.PeerNote("unreadable message from " + from + ": " + e.getMessage()));
     }
   }
 

@@ -102,8 +102,7 @@ final class RequestRouting {
       client.accept(refusal().orElseThrow());
     } else if (standing.awaitsOrder()) {
       // No election is coming, and a client that gave up on a held request would not learn why.
-      client.accept(
-          Answer.failed(ErrorCode.NO_LEADER, ReplicaStatus.AWAITS_ORDER));
+      client.accept(Answer.failed(ErrorCode.NO_LEADER, ReplicaStatus.AWAITS_ORDER));
     } else {
       held.add(tick + electionTicks, retry, client);
     }

@@ -132,7 +132,8 @@ final class Snapshots {
       case SnapshotEvent.Sending(NodeId to, LogIndex index) -> compaction.sendingBegun(to, index);
       case SnapshotEvent.Sent(NodeId to, LogIndex index, boolean complete) -> {
         String end = complete ? " sent" : " given up";
-        environment.observe(new ReplicaEvent.PeerNote("snapshot up to " + index + " to " + to + end));
+        environment.observe(
+            new ReplicaEvent.PeerNote("snapshot up to " + index + " to " + to + end));
         compaction.sendingEnded(to, complete);
         step.accept(new Input.SnapshotSent(to, index, complete));
       }

@@ -76,7 +76,7 @@ public final class LogContents {
       case LogRecord.Mark marked -> mark(marked);
       case LogRecord.Logged logged -> entry(logged.entry());
       case LogRecord.Batch _ -> Optional.empty();
- case LogRecord.Seal _, LogRecord.Header _, LogRecord.Owner _ ->
+      case LogRecord.Seal _, LogRecord.Header _, LogRecord.Owner _ ->
           Optional.of("unexpected record type");
     };
   }

@@ -28,9 +28,7 @@ final class SegmentList {
     this.disk = disk;
     for (LogContents.Segment each : found) {
       highestIndexes.put(each.number(), each.last());
-      stored.put(
-          each.number(),
-          new StoredFile(each.name(), each.tail().end(), each.sizeBytes()));
+      stored.put(each.number(), new StoredFile(each.name(), each.tail().end(), each.sizeBytes()));
     }
   }
 

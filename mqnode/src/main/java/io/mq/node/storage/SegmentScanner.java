@@ -161,8 +161,7 @@ public final class SegmentScanner {
   }
 
   private Attempt readBatch() throws LogRefusedException {
-    Optional<LogRecord> fence =
-        RecordCodec.fenceAt(bytes, position, salt);
+    Optional<LogRecord> fence = RecordCodec.fenceAt(bytes, position, salt);
     if (fence.isEmpty() || !(fence.get() instanceof LogRecord.Batch batch)) {
       return new Attempt.Incomplete(Optional.empty(), position, "the start of a batch is damaged");
     }

@@ -25,13 +25,12 @@ class QuorumTest {
         NodeId node = new NodeId(number);
         reached.put(node, random.nextLong(6));
         if (random.nextBoolean()) {
- yes.add(node);
- }
+          yes.add(node);
+        }
       }
-      String input = quorum + " " + reached + " yes " + yes ;
+      String input = quorum + " " + reached + " yes " + yes;
       assertEquals(slowAgreed(quorum, reached), quorum.agreed(reached::get), input);
-      assertEquals(
-          isQuorum(quorum, yes), quorum.has(yes::contains), input);
+      assertEquals(isQuorum(quorum, yes), quorum.has(yes::contains), input);
     }
   }
 

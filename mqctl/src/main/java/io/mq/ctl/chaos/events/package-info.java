@@ -5,8 +5,8 @@
  *
  * <p>A new kind of evidence is a record that implements {@code Observation}. Code that takes part
  * in the run adds it to the {@code EvidenceLog} of {@code chaos.store}; what has to be fetched from
- * the system needs a method in {@code Witnesses} of {@code chaos.drive.watch}. Evidence states facts, and
- * leaves judging to {@code chaos.judge}.
+ * the system needs a method in {@code Witnesses} of {@code chaos.drive.watch}. Evidence states
+ * facts, and leaves judging to {@code chaos.judge}.
  *
  * <p>Import rule: values of the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os} and {@code
  * chaos.faults}. No files, clocks or threads, and no other package of {@code chaos}.

@@ -1,8 +1,8 @@
 package io.mq.ctl.cli.base;
 
 import io.mq.ctl.chaos.drive.adapters.Systems;
-import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cli.output.Printer;
 import io.mq.ctl.cli.output.ReaderWatch;
@@ -411,7 +411,8 @@ public abstract class BaseCommand implements Callable<Integer> {
   /** Describes that cluster without acting on it, or the default of cluster up if none exists. */
   protected final Traits clusterTraits() {
     try {
-      Cluster cluster = context().clusters().open(context().clusters().home().choose(clusterName()));
+      Cluster cluster =
+          context().clusters().open(context().clusters().home().choose(clusterName()));
       try (SystemUnderTest system = Systems.open(cluster, QueueWorkload.QUEUE)) {
         return system.traits();
       }

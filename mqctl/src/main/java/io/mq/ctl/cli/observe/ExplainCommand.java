@@ -43,10 +43,14 @@ public final class ExplainCommand extends BaseCommand {
     ClusterState state = cluster.state();
     Map<NodeId, List<FaultView>> active = Faults.list(state).succeeded();
     Vocabulary words = Vocabulary.of(state);
-    Diagnosis diagnosis = Diagnosis.of(health, active, words, wiped(cluster, health)).with(FaultSummary.of(active, state.nodeIds()), words);
+    Diagnosis diagnosis =
+        Diagnosis.of(health, active, words, wiped(cluster, health))
+            .with(FaultSummary.of(active, state.nodeIds()), words);
     if (isTable()) {
       out().println(style().sentence(advising(diagnosis.verdict()), 0));
-      diagnosis.reasons().forEach(reason -> out().println("- " + style().sentence(advising(reason), 2)));
+      diagnosis
+          .reasons()
+          .forEach(reason -> out().println("- " + style().sentence(advising(reason), 2)));
     } else {
       printer().record(Json.fields(diagnosis));
     }

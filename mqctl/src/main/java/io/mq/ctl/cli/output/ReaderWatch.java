@@ -28,8 +28,7 @@ public final class ReaderWatch implements AutoCloseable {
 
   /** Returns whether the reader of stdout has ended. Writes nothing. */
   public static boolean hasEnded(PrintWriter out) {
-    return out.checkError()
-        || (out instanceof StandardStream && has(POLLERR | POLLHUP));
+    return out.checkError() || (out instanceof StandardStream && has(POLLERR | POLLHUP));
   }
 
   static boolean hasStdoutFailed() {

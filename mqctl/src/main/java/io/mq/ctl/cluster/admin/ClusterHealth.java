@@ -149,7 +149,8 @@ public record ClusterHealth(List<NodeHealth> nodes) {
   public boolean mayElect() {
     long running =
         nodes.stream()
-            .filter(node -> node.condition() == Condition.UP || node.condition() == Condition.SILENT)
+            .filter(
+                node -> node.condition() == Condition.UP || node.condition() == Condition.SILENT)
             .count();
     return leader().isEmpty() && 2 * running > nodes.size();
   }

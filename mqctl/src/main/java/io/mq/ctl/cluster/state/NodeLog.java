@@ -60,7 +60,8 @@ public record NodeLog(Path file, Runnable update) {
       return List.of();
     }
     long end = Math.min(limit, file.toFile().length());
-    String text = new String(bytes(Math.max(offset, end - MAX_TAIL_BYTES), end), StandardCharsets.UTF_8);
+    String text =
+        new String(bytes(Math.max(offset, end - MAX_TAIL_BYTES), end), StandardCharsets.UTF_8);
     List<String> lines = text.lines().toList();
     return lines.subList(Math.max(0, lines.size() - count), lines.size());
   }

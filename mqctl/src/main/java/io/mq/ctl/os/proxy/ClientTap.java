@@ -2,8 +2,8 @@ package io.mq.ctl.os.proxy;
 
 import io.mq.ctl.os.sidecar.Contact;
 import io.mq.ctl.os.sidecar.ContactLog;
-import io.mq.ctl.os.sidecar.Tcp.Listener;
 import io.mq.ctl.os.sidecar.Tcp;
+import io.mq.ctl.os.sidecar.Tcp.Listener;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -136,7 +136,11 @@ public final class ClientTap implements AutoCloseable {
             flow.received(data);
           };
       // Each piece is recorded before it is passed on, so that no test can be quicker.
-      Tcp.forward(test, toNode, new Listener(onRequest, _ -> flow.closedByTest()), new Listener(onAnswer, flow::end));
+      Tcp.forward(
+          test,
+          toNode,
+          new Listener(onRequest, _ -> flow.closedByTest()),
+          new Listener(onAnswer, flow::end));
     } catch (IOException | InterruptedException e) {
       flow.end(Contact.End.BROKEN);
     }

@@ -48,7 +48,9 @@ final class NameServer implements Closeable {
     datagrams.setOption(StandardSocketOptions.SO_REUSEADDR, true).bind(ADDRESS);
     server.bind(ADDRESS);
     Thread.ofVirtual().name("dns").start(this::receive);
-    Thread.ofVirtual().name("dns over tcp").start(() -> Tcp.serve(server.socket(), slots, client -> () -> serve(client)));
+    Thread.ofVirtual()
+        .name("dns over tcp")
+        .start(() -> Tcp.serve(server.socket(), slots, client -> () -> serve(client)));
   }
 
   private void receive() {

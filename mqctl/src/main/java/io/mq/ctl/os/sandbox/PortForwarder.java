@@ -49,7 +49,9 @@ final class PortForwarder implements Closeable {
       throw new IOException("cannot publish port " + port + ": " + e.getMessage(), e);
     }
     Semaphore slots = new Semaphore(MAX_CONNECTIONS);
-    Thread.ofVirtual().name("publish " + port).start(() -> Tcp.serve(server, slots, outside -> () -> forward(outside)));
+    Thread.ofVirtual()
+        .name("publish " + port)
+        .start(() -> Tcp.serve(server, slots, outside -> () -> forward(outside)));
   }
 
   InetSocketAddress address() {

@@ -41,7 +41,8 @@ public final class Tcp {
    * @param slots one for each connection; further ones wait in the backlog until one ends
    * @param service is called in the order of the connections, and returns the work of that thread
    */
-  public static void serve(ServerSocket server, Semaphore slots, Function<Socket, Runnable> service) {
+  public static void serve(
+      ServerSocket server, Semaphore slots, Function<Socket, Runnable> service) {
     while (!server.isClosed()) {
       slots.acquireUninterruptibly();
       try {

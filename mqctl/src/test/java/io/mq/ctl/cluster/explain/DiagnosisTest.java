@@ -376,7 +376,7 @@ class DiagnosisTest {
     assertEquals(
         "The fault \"partition n1 n2 | n3 n4 | n5\" ends in 1m; mqctl heal clears it.",
         diagnosis.with(active, ofMqnode).reasons().getLast());
-    }
+  }
 
   @Test
   void expects_an_election_when_the_leader_is_isolated() {

@@ -58,8 +58,7 @@ public final class EventLog {
       case ReplicaEvent.Decided(Decision.Admitted _) -> {} // A part of every start.
       case ReplicaEvent.ElectionNote _ -> {} // Only logged.
       case ReplicaEvent.MembersChanged _ -> members(event.describe());
-      case ReplicaEvent.PeerNote _ ->
-          add("peer", event.describe());
+      case ReplicaEvent.PeerNote _ -> add("peer", event.describe());
       default -> storage(event.describe());
     }
   }

@@ -72,7 +72,7 @@ public final class Remains {
 
   private void readOwner(String name) throws IOException {
     LogRecord.Owner found =
- switch (RecordCodec.readFirstRecord(disk, name).orElse(null)) {
+        switch (RecordCodec.readFirstRecord(disk, name).orElse(null)) {
           case LogRecord.Owner identity -> identity;
           case LogRecord.Header header -> new LogRecord.Owner(header.salt(), header.identity());
           case null, default -> null;

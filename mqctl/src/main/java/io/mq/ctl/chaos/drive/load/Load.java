@@ -135,7 +135,9 @@ public final class Load implements AutoCloseable {
     system
         .connectReader()
         .map(reader -> record("r1", reader, false, new Counts(plan.timeoutMillis())))
-        .ifPresent(reader -> threads.execute(() -> Threads.untilInterrupted(() -> lookRepeatedly(reader))));
+        .ifPresent(
+            reader ->
+                threads.execute(() -> Threads.untilInterrupted(() -> lookRepeatedly(reader))));
   }
 
   private void lookRepeatedly(RecordedClient reader) throws InterruptedException {

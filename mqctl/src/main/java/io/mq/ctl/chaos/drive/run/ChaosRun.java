@@ -137,8 +137,7 @@ public final class ChaosRun {
    * @param log receives progress messages from several threads
    * @throws IOException if the folder cannot be written
    */
-  public static RunFolder record(
-      Trial trial, Schedule schedule, Site site, Consumer<String> log)
+  public static RunFolder record(Trial trial, Schedule schedule, Site site, Consumer<String> log)
       throws IOException {
     long seed = schedule.seed().orElse(1);
     LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());

@@ -15,11 +15,7 @@ public record SizeRule(int least) implements Rule {
 
   @Override
   public Stream<Doubt> judge(Facts facts) {
-    return facts
-        .evidence()
-        .last(ClusterSize.class)
-        .filter(size -> size.nodes() < least)
-        .stream()
+    return facts.evidence().last(ClusterSize.class).filter(size -> size.nodes() < least).stream()
         .map(
             size ->
                 new Doubt.InconclusiveHistory(

@@ -462,15 +462,15 @@ class ChaosRunTest {
 
     ScheduleShrinker shrinker =
         new ScheduleShrinker(
-                schedule,
-                candidate ->
-                    run(new FakeSystem(true, Bug.FORGETS_MESSAGES_WHEN_A_NODE_STOPS), candidate)
-                        .verdict()
-                        .kinds()
-                        .contains("LOST"),
-                1,
-                HOUR_MILLIS,
-                log::add);
+            schedule,
+            candidate ->
+                run(new FakeSystem(true, Bug.FORGETS_MESSAGES_WHEN_A_NODE_STOPS), candidate)
+                    .verdict()
+                    .kinds()
+                    .contains("LOST"),
+            1,
+            HOUR_MILLIS,
+            log::add);
 
     assertEquals(1, shrinker.shrink(1));
     assertEquals(List.of(KILL), shrinker.smallest().faults());
