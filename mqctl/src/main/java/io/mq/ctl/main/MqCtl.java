@@ -6,6 +6,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cli.shell.LineLimit;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.wire.Version;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -52,10 +53,6 @@ public final class MqCtl {
 
   /** The client waits for puts in flight, which would hold up Ctrl-C until their timeout. */
   private static void close(Context context) {
-    try {
-      var _ = Thread.ofPlatform().daemon().start(context::close).join(CLOSE_TIME);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.untilInterrupted(() -> Threads.daemon("close", context::close).join(CLOSE_TIME));
   }
 }

@@ -29,6 +29,7 @@ class DiagnosisTest {
 
   private static final int NODES = 5;
 
+  private final Vocabulary ofMqnode = new Vocabulary(new NodeNames(Map.of()), true, true);
   private final TreeMap<Integer, NodeHealth> nodes = new TreeMap<>();
   private final TreeMap<NodeId, List<FaultView>> faults = new TreeMap<>();
   private long queueBytes;
@@ -132,7 +133,6 @@ class DiagnosisTest {
   }
 
   private Diagnosis diagnose() {
-    Vocabulary ofMqnode = new Vocabulary(new NodeNames(Map.of()), true, true);
     return Diagnosis.of(new ClusterHealth(List.copyOf(nodes.values())), faults, ofMqnode);
   }
 
@@ -372,7 +372,8 @@ class DiagnosisTest {
     assertTrue(
         diagnosis.reasons().contains("The network is partitioned: n1 n2 | n3 n4 | n5."),
         diagnosis.toString());
-    List<FaultSummary> active = FaultSummary.of(faults, List.copyOf(nodes.keySet()));
+    List<FaultSummary> active =
+        FaultSummary.of(faults, nodes.keySet().stream().map(NodeId::new).toList());
     assertEquals(
         "The fault \"partition n1 n2 | n3 n4 | n5\" ends in 1m; mqctl heal clears it.",
         diagnosis.with(active, ofMqnode).reasons().getLast());
