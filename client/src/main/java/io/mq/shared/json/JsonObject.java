@@ -181,6 +181,15 @@ public record JsonObject(Map<String, Object> fields, String path) {
     return has(name) ? Optional.of(object(name).as(type)) : Optional.empty();
   }
 
+  /** Returns the objects of a list as records; see {@link #as}. */
+  public <R extends Record> List<R> all(String name, Class<R> type) throws JsonException {
+    List<R> records = new ArrayList<>();
+    for (JsonObject each : objects(name)) {
+      records.add(each.as(type));
+    }
+    return records;
+  }
+
   private Object value(String name, Type type) throws JsonException {
     if (type instanceof ParameterizedType generic) {
       Type last = generic.getActualTypeArguments()[generic.getActualTypeArguments().length - 1];
@@ -195,20 +204,14 @@ public record JsonObject(Map<String, Object> fields, String path) {
       if (generic.getRawType() == Optional.class) {
         return has(name) ? Optional.of(value(name, last)) : Optional.empty();
       }
-      List<Object> records = new ArrayList<>();
       if (!(last instanceof Class<?> element) || element.isEnum()) {
+        List<Object> records = new ArrayList<>();
         for (Object each : fields.get(name) instanceof List<?> lists ? lists : List.of()) {
           records.add(new JsonObject(Json.object(name, each), path).value(name, last));
         }
         return records;
       }
-      if (element == String.class) {
-        return texts(name);
-      }
-      for (JsonObject each : objects(name)) {
-        records.add(each.as(element.asSubclass(Record.class)));
-      }
-      return records;
+      return element == String.class ? texts(name) : all(name, element.asSubclass(Record.class));
     }
     Class<?> plain = (Class<?>) type;
     if (plain.isRecord()) {

@@ -192,11 +192,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** Returns the recent events of a node. Waits as for a change, because nobody asks again. */
   public List<NodeEvent> events(NodeRecord node) throws IOException {
-    List<NodeEvent> events = new ArrayList<>();
-    for (JsonObject each : act(node, HttpRequest.of("GET", "/admin/events")).objects("events")) {
-      events.add(each.as(NodeEvent.class));
-    }
-    return events;
+    return act(node, HttpRequest.of("GET", "/admin/events")).all("events", NodeEvent.class);
   }
 
   /** Returns the active faults of a node. */

@@ -3,9 +3,6 @@ package io.mq.ctl.cluster.admin;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.AdminState;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 
 /**
  * Reads the state of a node as {@link JsonObject#as} would. To call a constructor with so many
@@ -45,9 +42,9 @@ final class AdminStateJson {
         json.text("membership", null),
         json.truth("changingMembers", false),
         Math.toIntExact(json.number("lastNumber", 0)),
-        members(json),
-        followers(json),
-        links(json),
+        json.all("members", AdminState.Member.class),
+        json.all("followers", AdminState.Follower.class),
+        json.all("links", AdminState.Link.class),
         Math.toIntExact(json.number("faults", 0)),
         json.text("dataDirectory", null),
         json.text("damage", null),
@@ -58,46 +55,5 @@ final class AdminStateJson {
         json.optional("users", AdminState.Users.class),
         json.truth("openToAll", false),
         json.optional("founding", AdminState.Founding.class));
-  }
-
-  private static List<AdminState.Member> members(JsonObject json) throws JsonException {
-    List<AdminState.Member> members = new ArrayList<>();
-    for (JsonObject each : json.objects("members")) {
-      members.add(
-          new AdminState.Member(
-              each.text("node", null),
-              each.text("clientUrl", null),
-              each.text("peerUrl", null),
-              each.text("suffrage", null)));
-    }
-    return members;
-  }
-
-  private static List<AdminState.Follower> followers(JsonObject json) throws JsonException {
-    List<AdminState.Follower> followers = new ArrayList<>();
-    for (JsonObject each : json.objects("followers")) {
-      followers.add(
-          new AdminState.Follower(
-              each.text("node", null),
-              each.number("matchIndex", 0),
-              each.number("nextIndex", 0),
-              each.truth("active", false),
-              each.truth("repairing", false)));
-    }
-    return followers;
-  }
-
-  private static List<AdminState.Link> links(JsonObject json) throws JsonException {
-    List<AdminState.Link> links = new ArrayList<>();
-    for (JsonObject each : json.objects("links")) {
-      links.add(
-          new AdminState.Link(
-              each.text("peer", null),
-              each.truth("outgoing", false),
-              each.truth("incoming", false),
-              Optional.ofNullable(each.text("problem", null)),
-              Optional.ofNullable(each.text("refusal", null))));
-    }
-    return links;
   }
 }

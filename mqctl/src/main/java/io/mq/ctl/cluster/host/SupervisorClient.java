@@ -153,12 +153,8 @@ public final class SupervisorClient {
   /** Returns what the nodes of a sandbox have sent each other. Empty if the sidecar has ended. */
   public static Optional<List<Conversation>> conversations(ClusterState state) {
     try {
-      List<Conversation> all = new ArrayList<>();
-      for (JsonObject each :
-          ask(state, state.nodeIds().getFirst(), "GET", "conversations").objects("conversations")) {
-        all.add(each.as(Conversation.class));
-      }
-      return Optional.of(all);
+      JsonObject answer = ask(state, state.nodeIds().getFirst(), "GET", "conversations");
+      return Optional.of(answer.all("conversations", Conversation.class));
     } catch (IOException e) {
       return Optional.empty();
     }
