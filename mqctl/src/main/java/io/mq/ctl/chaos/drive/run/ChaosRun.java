@@ -193,11 +193,16 @@ public final class ChaosRun {
         logTimes.save(folder, system.keepLogs(folder.logs()));
         chaos.recordErrors(folder);
       }
-      system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
-      system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));
-      evidence.add(new Course.End(clock.nanos(), comparisons));
+      recordEnd(system, clock, evidence, comparisons);
     }
     return folder;
+  }
+
+  private static void recordEnd(
+      SystemUnderTest system, RunClock clock, EvidenceLog evidence, int comparisons) {
+    system.ownFailure().ifPresent(why -> evidence.add(new Course.OwnFailure(clock.nanos(), why)));
+    system.distortion().ifPresent(how -> evidence.add(new Course.Distortion(clock.nanos(), how)));
+    evidence.add(new Course.End(clock.nanos(), comparisons));
   }
 
   /**
