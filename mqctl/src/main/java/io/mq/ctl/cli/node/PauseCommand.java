@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.OutageTimer.Ending;
 import io.mq.ctl.cluster.admin.ActsOn;
 import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -18,13 +19,15 @@ import picocli.CommandLine.Mixin;
     footer = {"  mqctl pause n2", "  mqctl pause followers --for 5s"})
 public final class PauseCommand extends NodesCommand implements ActsOn {
 
+  private static final long STOP_MILLIS = 10_000;
+
   @Mixin OutageTime outage;
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     List<NodeId> before = inState(cluster, selected, RunState.PAUSED);
     List<NodeId> paused =
-        outage.limit(cluster, selected, Ending.RESUME, () -> cluster.pause(selected));
+        outage.limit(cluster, selected, Ending.RESUME, () -> pause(cluster, selected));
     if (before.isEmpty() || outage.time != null) {
       return report("Paused", selected, paused, outage.words());
     }
@@ -33,6 +36,13 @@ public final class PauseCommand extends NodesCommand implements ActsOn {
     }
     note(are(before, "already paused."));
     return ExitCode.OK;
+  }
+
+  /** A process stops only once it gets a core. Until then, the next command would see it run. */
+  private List<NodeId> pause(Cluster cluster, List<NodeId> selected) {
+    List<NodeId> paused = cluster.pause(selected);
+    Threads.await(5, STOP_MILLIS, () -> inState(cluster, paused, RunState.RUNNING).isEmpty());
+    return paused;
   }
 
   @Override
