@@ -295,15 +295,27 @@ final class SharedRequestsTest {
 
   @Test
   void puts_that_cannot_travel_together_slow_their_caller_down_early() throws Exception {
-    start(port -> port);
+    AtomicInteger arrived = new AtomicInteger();
+    start(
+        port ->
+            new NodeMutants.Wrapped(port) {
+              @Override
+              public CompletableFuture<Answer> execute(Command command) {
+                if (command.bare() instanceof Command.Put) {
+                  arrived.incrementAndGet();
+                }
+                return port.execute(command, AnswerMemory.UNLIMITED);
+              }
+            });
     done(session.createTopic("u"));
-    List<CompletableFuture<Outcome<Boolean>>> puts = new ArrayList<>();
 
     for (int i = 0; i < 200; i++) {
-      puts.add(session.putAsync(i % 2 == 0 ? "t" : "u", "" + i / 2));
+      var _ = session.putAsync(i % 2 == 0 ? "t" : "u", "" + i / 2);
     }
 
-    done(puts.get(70).getNow(null));
+    // The futures cannot show it: another thread completes them, after their room is free again.
+    int sent = arrived.get();
+    assertTrue(sent >= 200 - 128, "puts that had reached the node: " + sent);
     assertEquals(List.of(numbers(100), numbers(100)), List.of(drain("t"), drain("u")));
   }
 
