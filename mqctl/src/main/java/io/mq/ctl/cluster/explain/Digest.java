@@ -20,7 +20,9 @@ public final class Digest {
   private static final Duration ECHO = Duration.ofSeconds(5);
 
   private final boolean knowsLeaders;
-  private final Map<String, String> roles = new HashMap<>();
+
+  /** The last role that was shown for each node. */
+  private final Map<String, NodeEvent> roles = new HashMap<>();
 
   /** The nodes that mqctl has ended or paused, until they speak again. */
   private final Set<String> silenced = new HashSet<>();
@@ -58,13 +60,19 @@ public final class Digest {
         members = event.text();
         yield isNew;
       }
-      // A voter is without a leader for a moment. Only a leader that steps down is news.
+      // A voter is without a leader for a moment, and may find the same one again. Neither is news.
       case "role" -> {
-        if (event.leader() != null) {
-          silenced.remove(event.node());
+        boolean isBack = event.leader() != null && silenced.remove(event.node());
+        NodeEvent last = roles.get(event.node());
+        boolean hasLed = last != null && "LEADER".equals(last.role());
+        if (knowsLeaders && !hasLed && "FOLLOWER".equals(event.role())) {
+          boolean knewLeader = last != null && last.leader() != null && !isBack;
+          if (event.leader() == null || (knewLeader && event.term().equals(last.term()))) {
+            yield false;
+          }
         }
-        boolean hasLed = "LEADER".equals(roles.put(event.node(), event.role()));
-        yield !knowsLeaders || hasLed || event.leader() != null || !"FOLLOWER".equals(event.role());
+        roles.put(event.node(), event);
+        yield true;
       }
       case EventFeed.PROCESS ->
           switch (event.text()) {

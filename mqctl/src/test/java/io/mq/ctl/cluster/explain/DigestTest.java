@@ -53,6 +53,18 @@ class DigestTest {
   }
 
   @Test
+  void a_follower_that_finds_the_same_leader_again_is_told_only_after_a_restart() {
+    assertEquals(
+        List.of("n1 follows n2 in term 2", "you start n1", "n1 follows n2 in term 2"),
+        shown(
+            role("n1", "FOLLOWER", "n2"),
+            role("n1", "FOLLOWER", null),
+            role("n1", "FOLLOWER", "n2"),
+            event(1, "n1", "action", "start n1"),
+            role("n1", "FOLLOWER", "n2")));
+  }
+
+  @Test
   void a_silence_is_told_only_if_no_action_explains_it() {
     assertEquals(
         List.of("you kill n1", "n2 no longer answers", "n2 answers again"),
