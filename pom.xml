@@ -31,12 +31,12 @@
     <!-- Libraries. jackson and slf4j follow what Javalin is built against. -->
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <awssdk.version>2.59.7</awssdk.version>
+    <awssdk.version>2.61.10</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.1</jackson.version>
     <javalin.version>7.3.0</javalin.version>
-    <jline.version>4.7.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jol.version>0.17</jol.version>
     <junit.version>5.14.5</junit.version>
     <kotlin.version>2.5.0</kotlin.version>
@@ -50,21 +50,22 @@
     <teavm.version>0.16.0</teavm.version>
 
     <!-- Build tools. -->
-    <errorprone.version>2.52.0</errorprone.version>
-    <google-java-format.version>1.37.0</google-java-format.version>
-    <jib-maven-plugin.version>3.5.1</jib-maven-plugin.version>
-    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
+    <jib-maven-plugin.version>3.5.4</jib-maven-plugin.version>
+    <license-maven-plugin.version>2.11.1</license-maven-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
-    <maven-compiler-plugin.version>3.15.0</maven-compiler-plugin.version>
+    <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
-    <maven-deploy-plugin.version>3.1.4</maven-deploy-plugin.version>
-    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
+    <maven-deploy-plugin.version>3.2.0</maven-deploy-plugin.version>
+    <maven-enforcer-plugin.version>3.8.0</maven-enforcer-plugin.version>
+    <maven-install-plugin.version>3.2.0</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
     <maven-site-plugin.version>3.22.0</maven-site-plugin.version>
-    <maven-surefire.version>3.6.1</maven-surefire.version>
+    <maven-surefire.version>3.7.0</maven-surefire.version>
     <maven-toolchains-plugin.version>3.3.0</maven-toolchains-plugin.version>
-    <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
+    <exec-maven-plugin.version>3.8.1</exec-maven-plugin.version>
 
     <!-- Where a module's jar and its libraries go. -->
     <product.directory>${project.basedir}/target</product.directory>
@@ -477,6 +478,28 @@
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${maven-enforcer-plugin.version}</version>
+        <!-- All other modules wait for this one, so one check is enough. -->
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>maven</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>mq cannot be built with Maven ${maven.version}; install Maven 3.10 or later.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Finds a JDK 25 by itself, whichever JDK runs Maven. -->
         <artifactId>maven-toolchains-plugin</artifactId>

@@ -1,16 +1,20 @@
 # shellcheck shell=bash
 # Installs the programs without which `mvn verify` skips some tests, and puts them on the PATH. .ci/run and .ci/soak source
 # it in the folder of the project. They may name more packages of Debian in the array "missing".
-for program in micromamba mvn npm; do
+for program in micromamba mvn node npm; do
   if ! command -v "$program" > /dev/null; then
     echo "$0: $program is not on the PATH, and the tests cannot be set up without it. Install it and try again." >&2
     exit 1
   fi
 done
+if [[ $(node -p 'parseInt(process.versions.node)') -lt 26 ]]; then
+  echo "$0: the tests need Node.js 26 or later, but the PATH has $(node --version). Install it and try again." >&2
+  exit 1
+fi
 missing+=()
 for program in catatonit chromium crun curl etcd:etcd-server fish gcc haproxy mkfs.btrfs:btrfs-progs mkfs.ext4:e2fsprogs \
   mkfs.xfs:xfsprogs newuidmap:uidmap nginx:nginx-light openssl perl podman prometheus python3 redis-server shellcheck tmux \
-  tsc:node-typescript zsh; do # PROGRAM[:PACKAGE]
+  zsh; do # PROGRAM[:PACKAGE]
   command -v "${program%:*}" > /dev/null || missing+=("${program#*:}")
 done
 for module in boto3 kazoo psycopg2 pytest requests; do
@@ -27,17 +31,19 @@ if [[ ${#missing[@]} -gt 0 ]]; then
     exit 1
   }
 fi
-# Another Python on the PATH may lack the modules that were just installed.
-python3 -c 'import boto3' 2> /dev/null || export PATH=/usr/bin:$PATH
 npm install --prefix target/npm --loglevel=error --no-audit --no-fund --ignore-scripts \
-  @aws-sdk/client-sqs@3.1193.0 sqs-consumer@12.0.0
+  @aws-sdk/client-sqs@3.1197.0 sqs-consumer@15.0.5 typescript@7.1.2
 # Debian has no ruff, actionlint or helm, no API server of Kubernetes, an old mypy, and only version 1 of Docker Compose.
 micromamba create -q -y -p "$PWD/target/linters" --override-channels -c conda-forge ruff==0.16.9 mypy==2.3.0 \
   actionlint=1.7.12 kubernetes-helm kubernetes-server=1.34.3 kubernetes-client=1.34.3 docker-compose=5.5.1
-# The tests get the programs of Kubernetes and Docker Compose, but not the Python that came with the linters.
-mkdir -p target/kubernetes
+# The tests get single programs, not whole folders. That of the linters has a Python of its own, and /usr/bin may have an
+# older Java, Maven or Node.js than the PATH.
+mkdir -p target/programs
 for program in helm kubectl kube-apiserver kube-controller-manager docker-compose; do
-  ln -sf "../linters/bin/$program" target/kubernetes/
+  ln -sf "../linters/bin/$program" target/programs/
 done
-export PATH=$PWD/target/kubernetes:$PATH
+ln -sf ../npm/node_modules/.bin/tsc target/programs/
+# Another Python on the PATH may lack the modules that were just installed.
+python3 -c 'import boto3' 2> /dev/null || ln -sf /usr/bin/python3 /usr/bin/pytest target/programs/
+export PATH=$PWD/target/programs:$PATH
 mvn -B -ntp -q -f examples/systems/zookeeper dependency:copy-dependencies

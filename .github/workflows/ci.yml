@@ -37,10 +37,10 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The AWS SDK for JavaScript needs a later Node.js than Debian has.
+      - run: .github/install-maven
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       # .ci/run installs helm, Kubernetes, Docker Compose and the linters with it.
       - uses: mamba-org/setup-micromamba@v3
         with:
@@ -59,4 +59,5 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - run: .github/install-maven
       - run: mvn -B -ntp verify

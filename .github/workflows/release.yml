@@ -18,6 +18,7 @@ jobs:
           distribution: temurin
           java-version: 25
           cache: maven
+      - run: .github/install-maven
       - name: Build the archive, and try it
         run: .ci/release "$GITHUB_REF_NAME"
       - name: Publish it with its checksum

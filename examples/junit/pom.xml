@@ -27,15 +27,14 @@
   </dependencies>
 
   <build>
-    <!-- The default plugins of Maven 3.8 know neither Java 17 nor JUnit 5. -->
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

@@ -43,10 +43,8 @@ final class Mqctl {
     }
     program =
         (named.isEmpty() ? onPath("mqctl") : Optional.of(Path.of(named).toAbsolutePath()))
-            .orElseThrow(
-                () ->
-                    new MqException(
-                        "mq-junit needs mqctl, which is not on the PATH. " + HOW_TO_GET));
+            .orElseThrow(() ->
+                new MqException("mq-junit needs mqctl, which is not on the PATH. " + HOW_TO_GET));
   }
 
   private Optional<Path> onPath(String name) {
@@ -111,15 +109,14 @@ final class Mqctl {
   /** Reads on another thread, because a thread that waits for a pipe cannot be interrupted. */
   private static Future<String> read(InputStream in, Process process) {
     FutureTask<String> text =
-        new FutureTask<>(
-            () -> {
-              byte[] bytes = in.readNBytes(MAX_OUTPUT_BYTES);
-              if (bytes.length == MAX_OUTPUT_BYTES) {
-                process.destroy();
-                throw new IOException("its output has 64 MiB or more");
-              }
-              return new String(bytes, StandardCharsets.UTF_8);
-            });
+        new FutureTask<>(() -> {
+          byte[] bytes = in.readNBytes(MAX_OUTPUT_BYTES);
+          if (bytes.length == MAX_OUTPUT_BYTES) {
+            process.destroy();
+            throw new IOException("its output has 64 MiB or more");
+          }
+          return new String(bytes, StandardCharsets.UTF_8);
+        });
     Session.daemon("mqctl output", text).start();
     return text;
   }

@@ -53,12 +53,10 @@ class ImportRulesTest {
   @Test
   void a_wing_imports_only_those_below_it() {
     classes().should().resideInAPackage(anyOf(String.join("|", WINGS.keySet()))).check(MAIN);
-    WINGS.forEach(
-        (wing, below) ->
-            usesOnly(
-                "io.mq.ctl." + wing + "..",
-                not(resideInAPackage("io.mq.ctl.."))
-                    .or(resideInAPackage(anyOf(below + "|support")))));
+    WINGS.forEach((wing, below) ->
+        usesOnly(
+            "io.mq.ctl." + wing + "..",
+            not(resideInAPackage("io.mq.ctl..")).or(resideInAPackage(anyOf(below + "|support")))));
   }
 
   private static String anyOf(String wings) {

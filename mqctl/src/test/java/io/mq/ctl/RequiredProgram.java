@@ -14,9 +14,8 @@ public final class RequiredProgram {
   /** Returns the first of these programs that is on the PATH. Without any, skips the test. */
   public static Path find(String... names) {
     return Stream.of(names)
-        .flatMap(
-            name ->
-                Stream.of(System.getenv("PATH").split(":")).map(dir -> Path.of(dir).resolve(name)))
+        .flatMap(name ->
+            Stream.of(System.getenv("PATH").split(":")).map(dir -> Path.of(dir).resolve(name)))
         .filter(Files::isExecutable)
         .findFirst()
         .orElseGet(() -> Assumptions.abort("no " + names[0]));

@@ -57,15 +57,14 @@ class FaultTablesTest {
   void the_table_of_kinds_lists_every_fault_with_its_needs_and_settings() throws IOException {
     assertRows(
         FaultCatalog.scheduled().stream()
-            .map(
-                kind ->
-                    row(
-                        code(Stream.of(kind.name())),
-                        kind.needs().stream()
-                            .sorted()
-                            .map(FaultTablesTest::word)
-                            .collect(joining(", ")),
-                        code(kind.settings().stream().map(Setting::name)))),
+            .map(kind ->
+                row(
+                    code(Stream.of(kind.name())),
+                    kind.needs().stream()
+                        .sorted()
+                        .map(FaultTablesTest::word)
+                        .collect(joining(", ")),
+                    code(kind.settings().stream().map(Setting::name)))),
         table("| kind |"));
   }
 

@@ -115,11 +115,10 @@ final class Hints {
     return errors.stream()
         .filter(error -> !(error instanceof MissingParameterException))
         .filter(error -> !isAboutPlaceholder(error))
-        .filter(
-            error ->
-                !(hasUnconverted
-                    && error instanceof UnmatchedArgumentException unmatched
-                    && !unmatched.isUnknownOption()))
+        .filter(error ->
+            !(hasUnconverted
+                && error instanceof UnmatchedArgumentException unmatched
+                && !unmatched.isUnknownOption()))
         .map(Exception::getMessage)
         .findFirst();
   }

@@ -512,9 +512,8 @@ final class Call<T> {
     if (mayHaveTakenEffect) {
       return new Outcome.Unknown<>("timed out; last error: " + lastError);
     }
-    return lastRefusal.orElseGet(
-        () ->
-            new Outcome.Refused<>(
-                ErrorCode.NO_LEADER, "no leader responded in time; last error: " + lastError));
+    return lastRefusal.orElseGet(() ->
+        new Outcome.Refused<>(
+            ErrorCode.NO_LEADER, "no leader responded in time; last error: " + lastError));
   }
 }

@@ -58,20 +58,18 @@ final class Changes {
 
   private static String query(Map<String, Object> parameters) {
     StringBuilder query = new StringBuilder();
-    parameters.forEach(
-        (name, value) ->
-            query.append(query.isEmpty() ? '?' : '&').append(name).append('=').append(value));
+    parameters.forEach((name, value) ->
+        query.append(query.isEmpty() ? '?' : '&').append(name).append('=').append(value));
     return query.toString();
   }
 
   private static String fields(Map<String, Object> parameters) {
     StringBuilder fields = new StringBuilder();
-    parameters.forEach(
-        (name, value) -> {
-          String quote = value instanceof String ? "\"" : "";
-          fields.append(fields.isEmpty() ? "\"" : ",\"").append(name).append("\":");
-          fields.append(quote).append(value).append(quote);
-        });
+    parameters.forEach((name, value) -> {
+      String quote = value instanceof String ? "\"" : "";
+      fields.append(fields.isEmpty() ? "\"" : ",\"").append(name).append("\":");
+      fields.append(quote).append(value).append(quote);
+    });
     return fields.toString();
   }
 

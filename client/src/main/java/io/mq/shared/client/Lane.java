@@ -253,12 +253,11 @@ final class Lane {
 
   private void sendInBackground(Flight first) {
     if (first != null) {
-      senders.execute(
-          () -> {
-            for (Flight flight = first; flight != null; flight = next(flight)) {
-              deliver(flight.waiters);
-            }
-          });
+      senders.execute(() -> {
+        for (Flight flight = first; flight != null; flight = next(flight)) {
+          deliver(flight.waiters);
+        }
+      });
     }
   }
 

@@ -137,10 +137,9 @@ public final class MqConsumer implements AutoCloseable {
     try {
       client.caller().run(call, Caller::sleep);
     } catch (RuntimeException | Error e) {
-      event(
-          () -> {
-            throw e;
-          });
+      event(() -> {
+        throw e;
+      });
       return;
     }
     event(() -> consumption.ended(call, Clock.now()));

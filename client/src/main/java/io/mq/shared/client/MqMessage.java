@@ -60,9 +60,8 @@ public final class MqMessage {
    */
   public String text() {
     return decode(bytes)
-        .orElseThrow(
-            () ->
-                new IllegalStateException("message " + id + " is not UTF-8; read it with bytes()"));
+        .orElseThrow(() ->
+            new IllegalStateException("message " + id + " is not UTF-8; read it with bytes()"));
   }
 
   /** Returns the text of a body; empty if it is not UTF-8. */

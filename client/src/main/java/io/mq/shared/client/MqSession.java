@@ -271,14 +271,11 @@ public final class MqSession implements AutoCloseable {
   public Outcome<List<LeasedMessage>> lease(
       String topic, int max, long leaseMillis, long waitMillis) {
     return leaseBytes(topic, max, leaseMillis, waitMillis)
-        .map(
-            all ->
-                all.stream()
-                    .map(
-                        each ->
-                            new LeasedMessage(
-                                each.receipt(), MqMessage.decode(each.bytes()).orElse(null)))
-                    .toList());
+        .map(all ->
+            all.stream()
+                .map(each ->
+                    new LeasedMessage(each.receipt(), MqMessage.decode(each.bytes()).orElse(null)))
+                .toList());
   }
 
   /** Leases messages as above, and leaves those that are no text unchanged. */
@@ -371,11 +368,10 @@ public final class MqSession implements AutoCloseable {
         ask(HttpRequest.of("GET", "/v1/topics"), Replies::topics, deadline);
     if (isRefused(topics, ErrorCode.NOT_FOUND) && client.route().leadsToOtherProgram()) {
       return topicNames(deadline)
-          .map(
-              names ->
-                  names.stream()
-                      .map(name -> new TopicInfo(name, -1, -1, -1, -1, -1, Map.of()))
-                      .toList());
+          .map(names ->
+              names.stream()
+                  .map(name -> new TopicInfo(name, -1, -1, -1, -1, -1, Map.of()))
+                  .toList());
     }
     return topics;
   }

@@ -251,11 +251,10 @@ public final class CommandTree implements Commands {
     int first = line.contains("fault") ? skipGlobalOptions(line) : line.size();
     if (first + 2 < line.size() && line.subList(first, first + 2).equals(List.of("fault", "add"))) {
       FaultNames.ownCommand(line.get(first + 2))
-          .ifPresent(
-              command -> {
-                line.subList(first, first + 3).clear();
-                line.add(first, command);
-              });
+          .ifPresent(command -> {
+            line.subList(first, first + 3).clear();
+            line.add(first, command);
+          });
     }
     return line;
   }
@@ -357,16 +356,15 @@ public final class CommandTree implements Commands {
       root.getCommandSpec().usageMessage().footer(exitCodes());
     }
     ErrorHandler errors = new ErrorHandler();
-    root.setExecutionExceptionHandler(
-        (thrown, command, parsed) -> {
-          ranInvalidScript =
-              thrown instanceof ScriptException e
-                  && !e.isUnmet()
-                  && !Thread.currentThread().isInterrupted();
-          // A line can be right although no cluster exists. Behind expect fail, it gets a warning.
-          isExcused = command.getCommand() instanceof BaseCommand failed && failed.lacksCluster();
-          return errors.handleExecutionException(thrown, command, parsed);
-        });
+    root.setExecutionExceptionHandler((thrown, command, parsed) -> {
+      ranInvalidScript =
+          thrown instanceof ScriptException e
+              && !e.isUnmet()
+              && !Thread.currentThread().isInterrupted();
+      // A line can be right although no cluster exists. Behind expect fail, it gets a warning.
+      isExcused = command.getCommand() instanceof BaseCommand failed && failed.lacksCluster();
+      return errors.handleExecutionException(thrown, command, parsed);
+    });
     root.setParameterExceptionHandler(errors);
     root.setExecutionStrategy(CommandTree::execute);
     root.registerConverter(TimeSpan.class, TimeSpan::parse);

@@ -217,11 +217,10 @@ public final class Cluster {
     }
     NodeHealth leader =
         awaitSuccessor(before, next, timeoutMillis)
-            .orElseThrow(
-                () ->
-                    ClusterException.failed(
-                        "%s has not taken over from %s within %s ms."
-                            .formatted(next, before.id(), timeoutMillis)));
+            .orElseThrow(() ->
+                ClusterException.failed(
+                    "%s has not taken over from %s within %s ms."
+                        .formatted(next, before.id(), timeoutMillis)));
     if (target.isPresent() && !target.get().equals(leader.id())) {
       throw ClusterException.failed(
           "another election came first: the leader is %s, not %s."

@@ -143,10 +143,8 @@ public final class Clusters {
       }
       folder.dropBackup();
       OldData.deleteKeptFiles(cluster, progress);
-      file.ifPresent(
-          settings ->
-              DeclaredTopics.apply(
-                  cluster, settings.description().get(Fields.TOPICS), timeoutMillis));
+      file.ifPresent(settings ->
+          DeclaredTopics.apply(cluster, settings.description().get(Fields.TOPICS), timeoutMillis));
       return cluster;
     }
   }

@@ -71,11 +71,10 @@ final class DeclaredTopics {
     HttpRequest request = HttpRequest.json(method, path, Json.write(settings));
     HttpResponse response =
         Threads.poll(RETRY_MILLIS, timeoutMillis, () -> attempt(request))
-            .orElseThrow(
-                () ->
-                    ClusterException.unreachable(
-                        "cannot set up topic %s within %s ms; run the command again."
-                            .formatted(topic, timeoutMillis)));
+            .orElseThrow(() ->
+                ClusterException.unreachable(
+                    "cannot set up topic %s within %s ms; run the command again."
+                        .formatted(topic, timeoutMillis)));
     if (!response.isSuccess() && !hasError(response, ErrorCode.TOPIC_EXISTS)) {
       throw ClusterException.usage(
           "cannot set up topic %s: %s. The cluster runs; correct the file and run the command again."

@@ -58,10 +58,9 @@ public final class MqnodeCommands {
     return ended.lines().stream()
         .flatMap(line -> Formats.parse(line).stream())
         .findFirst()
-        .orElseThrow(
-            () ->
-                ClusterException.failed(
-                    program + " --formats prints no formats; install mqnode again."));
+        .orElseThrow(() ->
+            ClusterException.failed(
+                program + " --formats prints no formats; install mqnode again."));
   }
 
   /** Returns the data directories of all nodes that have one. */

@@ -170,11 +170,10 @@ public final class NewCluster {
     }
     state
         .program()
-        .ifPresent(
-            program -> {
-              taken.add(program.controlPort());
-              program.proxies().forEach(proxy -> taken.add(proxy.port()));
-            });
+        .ifPresent(program -> {
+          taken.add(program.controlPort());
+          program.proxies().forEach(proxy -> taken.add(proxy.port()));
+        });
   }
 
   private String hex(int count) {

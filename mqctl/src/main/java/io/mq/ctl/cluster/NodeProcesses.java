@@ -117,10 +117,9 @@ public final class NodeProcesses {
                 cluster
                     .health()
                     .states()
-                    .allMatch(
-                        state ->
-                            state.links().stream().filter(AdminState.Link::outgoing).count()
-                                >= state.members().size() - 1));
+                    .allMatch(state ->
+                        state.links().stream().filter(AdminState.Link::outgoing).count()
+                            >= state.members().size() - 1));
   }
 
   /**

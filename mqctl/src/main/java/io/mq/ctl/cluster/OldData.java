@@ -31,10 +31,9 @@ public final class OldData {
   /** Returns true if any of the nodes is down and has data of that release. */
   private static boolean isIn(Cluster cluster, List<NodeRecord> nodes) {
     return nodes.stream()
-        .anyMatch(
-            node ->
-                DataLayout.needsConversion(cluster.folder().dataFolder(node.id()))
-                    && !cluster.host().isAlive(node));
+        .anyMatch(node ->
+            DataLayout.needsConversion(cluster.folder().dataFolder(node.id()))
+                && !cluster.host().isAlive(node));
   }
 
   /**

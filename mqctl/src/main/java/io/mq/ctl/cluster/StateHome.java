@@ -165,10 +165,9 @@ public final class StateHome {
     return use(
         selection()
             .previous()
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        "there is no previous cluster; select one with mqctl cluster use NAME.")));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    "there is no previous cluster; select one with mqctl cluster use NAME.")));
   }
 
   /**

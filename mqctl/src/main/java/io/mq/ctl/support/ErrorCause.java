@@ -101,18 +101,17 @@ public record ErrorCause(String message, String context) {
   /** Returns the cause of a failed test, from its output. */
   public static Optional<ErrorCause> ofTest(List<String> lines) {
     return positionInTest(lines)
-        .map(
-            index -> {
-              ErrorCause cause = at(lines, index);
-              cause = new ErrorCause(Excerpt.of(cause.message), cause.context);
-              // Only a runner marks its message. Any other line may be about an error that the test
-              // has handled, so the test's last words are a part of the identity.
-              Optional<Integer> end =
-                  last(lines, index + 1, it -> isOwnLine(it) && !DETAIL.matcher(it).matches());
-              return end.isEmpty() || isOfRunner(lines, index) || cause.quotes(lines.get(end.get()))
-                  ? cause
-                  : cause.plus("before " + Excerpt.of(lines.get(end.get()).strip()));
-            });
+        .map(index -> {
+          ErrorCause cause = at(lines, index);
+          cause = new ErrorCause(Excerpt.of(cause.message), cause.context);
+          // Only a runner marks its message. Any other line may be about an error that the test
+          // has handled, so the test's last words are a part of the identity.
+          Optional<Integer> end =
+              last(lines, index + 1, it -> isOwnLine(it) && !DETAIL.matcher(it).matches());
+          return end.isEmpty() || isOfRunner(lines, index) || cause.quotes(lines.get(end.get()))
+              ? cause
+              : cause.plus("before " + Excerpt.of(lines.get(end.get()).strip()));
+        });
   }
 
   /** Returns the cause of a case whose report has its message apart from its stack trace. */

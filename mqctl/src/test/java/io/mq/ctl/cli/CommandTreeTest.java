@@ -151,12 +151,11 @@ class CommandTreeTest {
     for (CommandSpec command : all()) {
       command
           .args()
-          .forEach(
-              argument -> {
-                if (argument.description().length == 0) {
-                  wrong.add(command.qualifiedName() + " " + argument);
-                }
-              });
+          .forEach(argument -> {
+            if (argument.description().length == 0) {
+              wrong.add(command.qualifiedName() + " " + argument);
+            }
+          });
     }
     assertEquals("", String.join("\n", wrong));
   }

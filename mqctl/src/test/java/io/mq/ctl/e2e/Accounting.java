@@ -38,15 +38,14 @@ final class Accounting {
     }
     TreeSet<String> put = new TreeSet<>(acknowledged);
     put.addAll(unknown);
-    times.forEach(
-        (message, count) -> {
-          if (count > 1) {
-            complaints.add(message + " came out " + count + " times");
-          }
-          if (!put.contains(message)) {
-            complaints.add(message + " came out and its put was refused, or never sent");
-          }
-        });
+    times.forEach((message, count) -> {
+      if (count > 1) {
+        complaints.add(message + " came out " + count + " times");
+      }
+      if (!put.contains(message)) {
+        complaints.add(message + " came out and its put was refused, or never sent");
+      }
+    });
     Map<String, Integer> last = new TreeMap<>();
     for (String message : drained) {
       int dash = message.indexOf('-');

@@ -107,12 +107,11 @@ class BacklogIT {
     File folder = mqctl.folder("default").toFile();
     waitFor("the files of the cluster stop changing")
         .atMost(Duration.ofMinutes(2))
-        .until(
-            () -> {
-              long before = sizeOf(folder);
-              Threads.sleep(IDLE_MILLIS);
-              return sizeOf(folder) == before;
-            });
+        .until(() -> {
+          long before = sizeOf(folder);
+          Threads.sleep(IDLE_MILLIS);
+          return sizeOf(folder) == before;
+        });
   }
 
   private static long sizeOf(File file) {

@@ -78,11 +78,10 @@ class BalancersIT {
                   .withDeadlineMillis(120_000)
                   .withCredentials(
                       Credentials.NONE.withCa(mqctl.state().resolve("ca.pem")).withToken(secret))
-                  .withDialer(
-                      (host, asked) -> {
-                        assertEquals(port, asked);
-                        return new InetSocketAddress(host, port);
-                      }));
+                  .withDialer((host, asked) -> {
+                    assertEquals(port, asked);
+                    return new InetSocketAddress(host, port);
+                  }));
       for (String topic : List.of("java", "python", "sqs")) {
         client.session().createTopic(topic + port);
       }

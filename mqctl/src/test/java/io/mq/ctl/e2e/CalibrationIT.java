@@ -181,16 +181,10 @@ class CalibrationIT {
   void all_programs_get_the_right_verdicts() throws Exception {
     Stream<Case> honest =
         HONEST.stream()
-            .flatMap(
-                each ->
-                    STYLES.stream()
-                        .map(
-                            style ->
-                                new Case(
-                                    each.program() + " " + style,
-                                    each.options(),
-                                    OK,
-                                    each.reason())));
+            .flatMap(each ->
+                STYLES.stream()
+                    .map(style ->
+                        new Case(each.program() + " " + style, each.options(), OK, each.reason())));
     Pattern chosen = Pattern.compile(System.getProperty("calibration.cases", ""));
     assertRightVerdicts(
         Stream.concat(honest, Stream.concat(QUICK.stream(), OTHERS.stream()))

@@ -166,50 +166,47 @@ class ClusterOnKubernetes {
   @Test
   @Order(2)
   void it_grows_shrinks_restarts_and_replaces_a_deleted_volume_under_load() throws Exception {
-    underLoad(
-        () -> {
-          mqctl("cluster scale 5");
-          awaitVoters(5);
-          mqctl("cluster scale 3");
-          assertEquals(List.of("n1", "n2", "n3"), tool.nodes(name));
-          assertEquals(Set.of(0, 1, 2), Pods.look(release).claims().keySet());
+    underLoad(() -> {
+      mqctl("cluster scale 5");
+      awaitVoters(5);
+      mqctl("cluster scale 3");
+      assertEquals(List.of("n1", "n2", "n3"), tool.nodes(name));
+      assertEquals(Set.of(0, 1, 2), Pods.look(release).claims().keySet());
 
-          mqctl("cluster restart --rolling");
+      mqctl("cluster restart --rolling");
 
-          var _ = kubectl.run("delete", "pvc", "data-" + set + "-0", "--wait=false");
-          var _ = kubectl.run("delete", "pod", set + "-0");
-          awaitVoters(2);
-          mqctl("node rejoin n1");
-          assertEquals("n6", nodeOf(0));
-          awaitVoters(3);
-        });
+      var _ = kubectl.run("delete", "pvc", "data-" + set + "-0", "--wait=false");
+      var _ = kubectl.run("delete", "pod", set + "-0");
+      awaitVoters(2);
+      mqctl("node rejoin n1");
+      assertEquals("n6", nodeOf(0));
+      awaitVoters(3);
+    });
   }
 
   @Test
   @Order(3)
   void evictions_and_rollouts_wait_for_a_node_that_is_down() throws Exception {
-    underLoad(
-        () -> {
-          String first = nodeOf(0);
-          mqctl("kill " + first);
-          waitFor("the budget to be used up")
-              .until(
-                  () ->
-                      kubectl
-                          .run("get", "pdb", set, "-o=jsonpath={.status.disruptionsAllowed}")
-                          .equals("0"));
-          String refusal = assertThrows(ClusterException.class, () -> evict(1)).getMessage();
-          assertTrue(refusal.contains("disruption budget"), refusal);
+    underLoad(() -> {
+      String first = nodeOf(0);
+      mqctl("kill " + first);
+      waitFor("the budget to be used up")
+          .until(() ->
+              kubectl
+                  .run("get", "pdb", set, "-o=jsonpath={.status.disruptionsAllowed}")
+                  .equals("0"));
+      String refusal = assertThrows(ClusterException.class, () -> evict(1)).getMessage();
+      assertTrue(refusal.contains("disruption budget"), refusal);
 
-          var _ = kubectl.run("rollout", "restart", "statefulset", set);
-          waitFor("the last pod to wait")
-              .until(() -> mqctl("logs " + nodeOf(2)).contains("stopping would cost the quorum"));
-          awaitVoters(2);
-          mqctl("put jobs during");
+      var _ = kubectl.run("rollout", "restart", "statefulset", set);
+      waitFor("the last pod to wait")
+          .until(() -> mqctl("logs " + nodeOf(2)).contains("stopping would cost the quorum"));
+      awaitVoters(2);
+      mqctl("put jobs during");
 
-          mqctl("start " + first);
-          awaitRollout();
-        });
+      mqctl("start " + first);
+      awaitRollout();
+    });
     assertEquals("during", mqctl("get jobs"));
   }
 

@@ -52,27 +52,24 @@ class ConsumerFaultsIT {
           mqctl.run(step).done();
         }
         waitFor("the old leader to say why it steps down")
-            .until(
-                () ->
-                    Stream.of("n1", "n2", "n3")
-                        .anyMatch(
-                            node ->
-                                mqctl
-                                    .run("logs " + node)
-                                    .done()
-                                    .contains("stepped down: no majority has answered")));
+            .until(() ->
+                Stream.of("n1", "n2", "n3")
+                    .anyMatch(node ->
+                        mqctl
+                            .run("logs " + node)
+                            .done()
+                            .contains("stepped down: no majority has answered")));
         mqctl.run("heal").done();
       } finally {
         isOver = true;
       }
       producer.join();
       waitFor("an empty topic")
-          .until(
-              () ->
-                  one.session()
-                      .topic("jobs")
-                      .map(MqSession.TopicInfo::bytes)
-                      .equals(new Outcome.Done<>(0L)));
+          .until(() ->
+              one.session()
+                  .topic("jobs")
+                  .map(MqSession.TopicInfo::bytes)
+                  .equals(new Outcome.Done<>(0L)));
     }
     assertEquals(put.get(), deliveries.size());
     assertEquals(Set.of(1), Set.copyOf(deliveries.values()));

@@ -122,16 +122,15 @@ class ExplanationsIT {
     mqctl.run("kill " + killed).done();
 
     Waits.waitFor("the election in the logs")
-        .untilAsserted(
-            () -> {
-              String logs = mqctl.run("logs").done();
-              String after = logs.substring(logs.lastIndexOf("to leader " + killed) + 1);
-              for (String step : List.of("lost the connection to leader " + killed, " wins t")) {
-                assertTrue(logs.contains(step), logs);
-              }
-              assertTrue(after.contains(" its vote for t"), logs);
-              assertFalse(logs.contains("link to"), logs);
-            });
+        .untilAsserted(() -> {
+          String logs = mqctl.run("logs").done();
+          String after = logs.substring(logs.lastIndexOf("to leader " + killed) + 1);
+          for (String step : List.of("lost the connection to leader " + killed, " wins t")) {
+            assertTrue(logs.contains(step), logs);
+          }
+          assertTrue(after.contains(" its vote for t"), logs);
+          assertFalse(logs.contains("link to"), logs);
+        });
     assertTrue(mqctl.run("logs -v").done().contains("debug: link to " + killed));
   }
 

@@ -118,19 +118,17 @@ class FailoverTimesIT {
       throws InterruptedException {
     waitFor("all five with one leader and near its commit index")
         .atMost(ROUND_DEADLINE)
-        .until(
-            () -> {
-              List<AdminState> states =
-                  cluster.nodes().stream().map(cluster::state).flatMap(Optional::stream).toList();
-              long commit = states.stream().mapToLong(AdminState::commitIndex).max().orElse(0);
-              return states.size() == 5
-                  && states.stream().map(AdminState::leader).distinct().count() == 1
-                  && states.stream().mapToLong(AdminState::term).distinct().count() == 1
-                  && states.stream().allMatch(state -> state.commitIndex() > commit - 200)
-                  && states.stream()
-                      .allMatch(
-                          state -> state.links().stream().allMatch(AdminState.Link::outgoing));
-            });
+        .until(() -> {
+          List<AdminState> states =
+              cluster.nodes().stream().map(cluster::state).flatMap(Optional::stream).toList();
+          long commit = states.stream().mapToLong(AdminState::commitIndex).max().orElse(0);
+          return states.size() == 5
+              && states.stream().map(AdminState::leader).distinct().count() == 1
+              && states.stream().mapToLong(AdminState::term).distinct().count() == 1
+              && states.stream().allMatch(state -> state.commitIndex() > commit - 200)
+              && states.stream()
+                  .allMatch(state -> state.links().stream().allMatch(AdminState.Link::outgoing));
+        });
     return cluster.awaitLeader();
   }
 

@@ -52,10 +52,9 @@ class FaultApiContractIT {
 
         assertEquals(List.of("f1"), ids(admin.addFaults(node, List.of(delay))));
         waitFor("the delay has met traffic")
-            .until(
-                () ->
-                    faults.list().succeeded().getOrDefault(node.id(), List.of()).stream()
-                        .anyMatch(fault -> fault.evidence().orElseThrow().bytes() > 0));
+            .until(() ->
+                faults.list().succeeded().getOrDefault(node.id(), List.of()).stream()
+                    .anyMatch(fault -> fault.evidence().orElseThrow().bytes() > 0));
         assertEquals(List.of("f2", "f3"), ids(admin.addFaults(node, List.of(block, block))));
         assertEquals(
             List.of("f2"),

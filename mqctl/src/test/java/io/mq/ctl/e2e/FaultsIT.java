@@ -161,11 +161,9 @@ class FaultsIT {
 
   private static void awaitNoFault(RealCluster cluster) throws InterruptedException {
     waitFor("no fault on any node")
-        .until(
-            () ->
-                cluster.nodes().stream()
-                    .allMatch(
-                        node -> cluster.state(node).filter(s -> s.faults() == 0).isPresent()));
+        .until(() ->
+            cluster.nodes().stream()
+                .allMatch(node -> cluster.state(node).filter(s -> s.faults() == 0).isPresent()));
   }
 
   private static long putMillis(MqSession session, int number) {

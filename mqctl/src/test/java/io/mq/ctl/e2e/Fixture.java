@@ -116,12 +116,11 @@ record Fixture(Tool mqctl, Path folder) {
       recorded
           .object("responseHeaders")
           .fields()
-          .forEach(
-              (name, value) ->
-                  assertEquals(
-                      value,
-                      response.headers().firstValue(name).map(Fixture::withoutTags).orElse(null),
-                      context));
+          .forEach((name, value) ->
+              assertEquals(
+                  value,
+                  response.headers().firstValue(name).map(Fixture::withoutTags).orElse(null),
+                  context));
     }
   }
 
@@ -135,16 +134,15 @@ record Fixture(Tool mqctl, Path folder) {
    */
   static void assertContains(Object expected, Object actual, String context) {
     if (expected instanceof Map<?, ?> fields && actual instanceof Map<?, ?> others) {
-      fields.forEach(
-          (name, value) -> {
-            if (name.equals("format")
-                && value instanceof Long then
-                && others.get(name) instanceof Long now) {
-              assertTrue(now >= then, context);
-            } else {
-              assertContains(value, others.get(name), context);
-            }
-          });
+      fields.forEach((name, value) -> {
+        if (name.equals("format")
+            && value instanceof Long then
+            && others.get(name) instanceof Long now) {
+          assertTrue(now >= then, context);
+        } else {
+          assertContains(value, others.get(name), context);
+        }
+      });
     } else if (expected instanceof List<?> list
         && actual instanceof List<?> other
         && list.size() == other.size()) {

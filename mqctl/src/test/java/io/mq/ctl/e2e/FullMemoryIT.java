@@ -73,13 +73,12 @@ class FullMemoryIT {
   void no_node_has_ended_and_the_cluster_serves_once_it_is_drained() throws Exception {
     cluster.awaitConvergence();
     assertAllAlive();
-    together(
-        () -> {
-          for (String path = created.poll(); path != null; path = created.poll()) {
-            call("DELETE", path, Map.of());
-          }
-          return "";
-        });
+    together(() -> {
+      for (String path = created.poll(); path != null; path = created.poll()) {
+        call("DELETE", path, Map.of());
+      }
+      return "";
+    });
     assertEquals("", create("after", Map.of()));
     assertEquals("", put("after", _ -> Map.of("message", "hello")));
     assertEquals(256, lease("after").size());
@@ -222,14 +221,13 @@ class FullMemoryIT {
   private static void fill(String expected, Callable<String> request) throws Exception {
     AtomicInteger accepted = new AtomicInteger();
     List<String> errors =
-        together(
-            () -> {
-              String error = request.call();
-              for (; error.isEmpty(); error = request.call()) {
-                accepted.incrementAndGet();
-              }
-              return error;
-            });
+        together(() -> {
+          String error = request.call();
+          for (; error.isEmpty(); error = request.call()) {
+            accepted.incrementAndGet();
+          }
+          return error;
+        });
     assertEquals(Collections.nCopies(CLIENTS, expected), errors);
     assertTrue(accepted.get() > 0, "nothing was accepted");
     long bytes = cluster.state(cluster.awaitLeader()).orElseThrow().queueBytes();

@@ -33,39 +33,36 @@ class InsightIT {
     mqctl.run("wait leader 2m").done();
     String partition = "(?s).*The fault .partition (%s \\||.*\\| %1$s\").*".formatted(old);
     waitFor("the partition in the explanation")
-        .untilAsserted(
-            () -> {
-              String explained = mqctl.run("explain").done();
-              assertTrue(explained.matches(partition), explained);
-            });
+        .untilAsserted(() -> {
+          String explained = mqctl.run("explain").done();
+          assertTrue(explained.matches(partition), explained);
+        });
     mqctl.run("put t two").done();
     mqctl.run("heal").done();
     assertEquals("[]", mqctl.look("fault list -o json").done());
 
     waitFor("the events of all nodes")
-        .untilAsserted(
-            () -> {
-              String events = mqctl.run("events").done();
-              assertTrue(
-                  events.matches("(?s).*action +partition .*is elected leader.*action +heal.*"),
-                  events);
-              assertTrue(mqctl.run("events --type fault").done().contains(" off: cleared"));
-              String elected = mqctl.run("events --type role -o json -n 1000").done();
-              assertTrue(elected.contains("\"role\":\"LEADER\""), elected);
-            });
+        .untilAsserted(() -> {
+          String events = mqctl.run("events").done();
+          assertTrue(
+              events.matches("(?s).*action +partition .*is elected leader.*action +heal.*"),
+              events);
+          assertTrue(mqctl.run("events --type fault").done().contains(" off: cleared"));
+          String elected = mqctl.run("events --type role -o json -n 1000").done();
+          assertTrue(elected.contains("\"role\":\"LEADER\""), elected);
+        });
 
     mqctl.run("pause followers").done();
     waitFor("an answer of the last node")
-        .untilAsserted(
-            () -> {
-              Ended hopeless = mqctl.run("explain");
-              assertEquals(3, hopeless.status(), hopeless.toString());
-              assertTrue(
-                  hopeless
-                      .out()
-                      .startsWith("No leader is possible: a majority is 2 of 3 voters, and 1"),
-                  hopeless.toString());
-            });
+        .untilAsserted(() -> {
+          Ended hopeless = mqctl.run("explain");
+          assertEquals(3, hopeless.status(), hopeless.toString());
+          assertTrue(
+              hopeless
+                  .out()
+                  .startsWith("No leader is possible: a majority is 2 of 3 voters, and 1"),
+              hopeless.toString());
+        });
     mqctl.run("resume all").done();
     mqctl.run("restart all").done();
     mqctl.run("wait leader 2m").done();

@@ -174,17 +174,16 @@ final class LocalKubelet implements AutoCloseable {
     ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     relays.add(server);
     Files.writeString(folder.resolve(pod + ":" + port), Integer.toString(server.getLocalPort()));
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            while (true) {
-              Socket client = server.accept();
-              Thread.startVirtualThread(() -> connect(client, ip(pod), port));
-            }
-          } catch (IOException e) {
-            // The kubelet was closed.
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        while (true) {
+          Socket client = server.accept();
+          Thread.startVirtualThread(() -> connect(client, ip(pod), port));
+        }
+      } catch (IOException e) {
+        // The kubelet was closed.
+      }
+    });
   }
 
   private static void connect(Socket client, String ip, int port) {

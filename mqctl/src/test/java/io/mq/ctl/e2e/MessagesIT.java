@@ -107,9 +107,8 @@ class MessagesIT {
             .done()
             .lines()
             .skip(1)
-            .map(
-                row ->
-                    row.replaceAll("(n.)\t.*?\t(\\w+)\t[^\t]* (n.)( seed \\S+)?\t.*", "$1 $2 $3"))
+            .map(row ->
+                row.replaceAll("(n.)\t.*?\t(\\w+)\t[^\t]* (n.)( seed \\S+)?\t.*", "$1 $2 $3"))
             .toList();
     assertEquals(List.of("n1 block n3", "n2 delay n1", "n3 block n1"), left);
     assertSays("unblock n1 n2", 0, "Found no block on n1 <-> n2.");

@@ -77,11 +77,10 @@ class PrometheusIT {
     for (String each : queries) {
       String query = each.replace("$job", "mq").replace("$__rate_interval", "1m");
       waitFor(query)
-          .until(
-              () -> {
-                cluster.send(request(topic + "-missing")); // For the rate of refusals.
-                return !query(cluster, query).isEmpty() || query.contains("certificate");
-              });
+          .until(() -> {
+            cluster.send(request(topic + "-missing")); // For the rate of refusals.
+            return !query(cluster, query).isEmpty() || query.contains("certificate");
+          });
     }
   }
 

@@ -88,13 +88,12 @@ public final class RealCluster implements AutoCloseable {
 
   private static String config(int size, List<Integer> ports, String fields) {
     return Stream.iterate(0, i -> i < size, i -> i + 1)
-        .map(
-            i ->
-                "{\"ip\":\"127.0.0.1\",\"port\":"
-                    + ports.get(2 * i)
-                    + ",\"internal_port\":"
-                    + ports.get(2 * i + 1)
-                    + "}")
+        .map(i ->
+            "{\"ip\":\"127.0.0.1\",\"port\":"
+                + ports.get(2 * i)
+                + ",\"internal_port\":"
+                + ports.get(2 * i + 1)
+                + "}")
         .collect(
             Collectors.joining(
                 ",", "{\"addresses\":[", fields.isEmpty() ? "]}" : "]," + fields + "}"));
@@ -125,14 +124,13 @@ public final class RealCluster implements AutoCloseable {
     for (RealNode node : nodes) {
       killers.add(
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try {
-                      node.kill();
-                    } catch (InterruptedException e) {
-                      Thread.currentThread().interrupt();
-                    }
-                  }));
+              .start(() -> {
+                try {
+                  node.kill();
+                } catch (InterruptedException e) {
+                  Thread.currentThread().interrupt();
+                }
+              }));
     }
     for (Thread killer : killers) {
       killer.join();
@@ -165,11 +163,10 @@ public final class RealCluster implements AutoCloseable {
   private boolean agreed(AdminState leader, List<AdminState> states) {
     long followers =
         states.stream()
-            .filter(
-                s ->
-                    s.term() == leader.term()
-                        && leader.node().equals(s.leader())
-                        && s.commitIndex() > 0)
+            .filter(s ->
+                s.term() == leader.term()
+                    && leader.node().equals(s.leader())
+                    && s.commitIndex() > 0)
             .count();
     return followers > nodes.size() / 2;
   }
@@ -177,17 +174,16 @@ public final class RealCluster implements AutoCloseable {
   /** Waits until every node has applied what the leader has committed, to the same state. */
   void awaitConvergence() throws InterruptedException {
     waitFor("all nodes at the same index with the same state")
-        .until(
-            () -> {
-              List<AdminState> states =
-                  nodes.stream().map(this::state).flatMap(Optional::stream).toList();
-              return states.size() == nodes.size()
-                  && states.stream()
-                          .map(s -> s.appliedIndex() + " of " + s.lastIndex() + " " + s.stateHash())
-                          .distinct()
-                          .count()
-                      == 1;
-            });
+        .until(() -> {
+          List<AdminState> states =
+              nodes.stream().map(this::state).flatMap(Optional::stream).toList();
+          return states.size() == nodes.size()
+              && states.stream()
+                      .map(s -> s.appliedIndex() + " of " + s.lastIndex() + " " + s.stateHash())
+                      .distinct()
+                      .count()
+                  == 1;
+        });
   }
 
   /** What a node says about itself; empty if it does not answer. */

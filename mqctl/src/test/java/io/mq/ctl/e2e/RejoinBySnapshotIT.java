@@ -43,9 +43,8 @@ class RejoinBySnapshotIT {
       // The follower has no entry that the leader lacks.
       long had = cluster.state(leader).orElseThrow().lastIndex();
       waitFor("the leader's log no longer reaches back to the follower's")
-          .until(
-              () ->
-                  cluster.state(leader).filter(state -> state.firstIndex() > had + 1).isPresent());
+          .until(() ->
+              cluster.state(leader).filter(state -> state.firstIndex() > had + 1).isPresent());
 
       long started = System.nanoTime();
       follower.start();

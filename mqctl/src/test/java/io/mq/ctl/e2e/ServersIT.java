@@ -265,12 +265,11 @@ class ServersIT {
 
   private void awaitVoters(String... nodes) {
     waitFor("the voters " + List.of(nodes))
-        .untilAsserted(
-            () -> {
-              String log = Files.readString(mqctl.state().resolve("log"));
-              assertEquals(nodes.length, mqctl.voters(), log);
-              assertEquals(List.of(nodes), mqctl.nodes("prod"), log);
-            });
+        .untilAsserted(() -> {
+          String log = Files.readString(mqctl.state().resolve("log"));
+          assertEquals(nodes.length, mqctl.voters(), log);
+          assertEquals(List.of(nodes), mqctl.nodes("prod"), log);
+        });
   }
 
   private Tool.Ended asUser(String secret, String command) throws Exception {

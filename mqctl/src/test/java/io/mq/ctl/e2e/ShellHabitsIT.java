@@ -80,11 +80,10 @@ class ShellHabitsIT {
 
   private void await(String pattern) {
     Waits.waitFor(pattern)
-        .untilAsserted(
-            () -> {
-              String text = screen();
-              assertTrue(Pattern.compile("(?s)" + pattern).matcher(text).find(), text);
-            });
+        .untilAsserted(() -> {
+          String text = screen();
+          assertTrue(Pattern.compile("(?s)" + pattern).matcher(text).find(), text);
+        });
   }
 
   @Test

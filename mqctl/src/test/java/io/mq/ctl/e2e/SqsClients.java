@@ -127,13 +127,12 @@ final class SqsClients {
       String id = name + "-" + number;
       try {
         if (queue.endsWith(".fifo")) {
-          sqs.sendMessage(
-              message ->
-                  message
-                      .queueUrl(queue)
-                      .messageBody(body)
-                      .messageGroupId(group)
-                      .messageDeduplicationId(id));
+          sqs.sendMessage(message ->
+              message
+                  .queueUrl(queue)
+                  .messageBody(body)
+                  .messageGroupId(group)
+                  .messageDeduplicationId(id));
         } else if (number % 2 == 0) {
           sqs.sendMessage(message -> message.queueUrl(queue).messageBody(body));
         } else {
@@ -197,12 +196,8 @@ final class SqsClients {
   }
 
   private void changeVisibility(Message message, int seconds) {
-    sqs.changeMessageVisibility(
-        change ->
-            change
-                .queueUrl(queue)
-                .receiptHandle(message.receiptHandle())
-                .visibilityTimeout(seconds));
+    sqs.changeMessageVisibility(change ->
+        change.queueUrl(queue).receiptHandle(message.receiptHandle()).visibilityTimeout(seconds));
   }
 
   private void bury(List<Message> messages) {
@@ -244,15 +239,14 @@ final class SqsClients {
         .map(SqsClients::sdk)
         .distinct()
         .sorted()
-        .map(
-            sdk ->
-                "%s: %d sent, %d dead letters, %d lost, %d processed twice"
-                    .formatted(
-                        sdk,
-                        count(sent, sdk),
-                        count(buried.keySet(), sdk),
-                        count(missing(), sdk),
-                        count(processedTwice(), sdk)))
+        .map(sdk ->
+            "%s: %d sent, %d dead letters, %d lost, %d processed twice"
+                .formatted(
+                    sdk,
+                    count(sent, sdk),
+                    count(buried.keySet(), sdk),
+                    count(missing(), sdk),
+                    count(processedTwice(), sdk)))
         .collect(Collectors.joining("; "));
   }
 
@@ -286,12 +280,11 @@ final class SqsClients {
 
   private boolean isEmpty(String url) {
     return sqs
-        .getQueueAttributes(
-            get ->
-                get.queueUrl(url)
-                    .attributeNames(
-                        QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES,
-                        QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE))
+        .getQueueAttributes(get ->
+            get.queueUrl(url)
+                .attributeNames(
+                    QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES,
+                    QueueAttributeName.APPROXIMATE_NUMBER_OF_MESSAGES_NOT_VISIBLE))
         .attributes()
         .values()
         .stream()
@@ -310,12 +303,11 @@ final class SqsClients {
   List<String> processedTwice() {
     List<String> twice = new ArrayList<>();
     for (Map<String, Integer> counts : List.of(processed, buried)) {
-      counts.forEach(
-          (body, count) -> {
-            if (count > 1) {
-              twice.add(body);
-            }
-          });
+      counts.forEach((body, count) -> {
+        if (count > 1) {
+          twice.add(body);
+        }
+      });
     }
     return twice;
   }

@@ -76,13 +76,12 @@ class SqsIT {
   }
 
   private List<Message> receive(String queue) {
-    return sqs.receiveMessage(
-            receive ->
-                receive
-                    .queueUrl(queue)
-                    .maxNumberOfMessages(10)
-                    .waitTimeSeconds(5)
-                    .messageAttributeNames("All"))
+    return sqs.receiveMessage(receive ->
+            receive
+                .queueUrl(queue)
+                .maxNumberOfMessages(10)
+                .waitTimeSeconds(5)
+                .messageAttributeNames("All"))
         .messages();
   }
 
@@ -114,14 +113,12 @@ class SqsIT {
     assertEquals(attributes, first.messageAttributes());
     assertEquals(sent.messageId(), first.messageId());
 
-    sqs.changeMessageVisibility(
-        change ->
-            change.queueUrl(orders).receiptHandle(first.receiptHandle()).visibilityTimeout(0));
+    sqs.changeMessageVisibility(change ->
+        change.queueUrl(orders).receiptHandle(first.receiptHandle()).visibilityTimeout(0));
     Message again = receive(orders).getFirst();
     assertEquals(sent.messageId(), again.messageId());
-    sqs.changeMessageVisibility(
-        change ->
-            change.queueUrl(orders).receiptHandle(again.receiptHandle()).visibilityTimeout(0));
+    sqs.changeMessageVisibility(change ->
+        change.queueUrl(orders).receiptHandle(again.receiptHandle()).visibilityTimeout(0));
     assertEquals(List.of(), sqs.receiveMessage(receive -> receive.queueUrl(orders)).messages());
     Message letter = receive(dead).getFirst();
     assertEquals(sent.messageId(), letter.messageId());
@@ -147,9 +144,8 @@ class SqsIT {
   @Test
   void given_a_new_leader_then_a_retried_receive_gets_the_same_messages() throws Exception {
     String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
-    sqs.sendMessage(
-        send ->
-            send.queueUrl(orders).messageBody("a").messageGroupId("g").messageDeduplicationId("1"));
+    sqs.sendMessage(send ->
+        send.queueUrl(orders).messageBody("a").messageGroupId("g").messageDeduplicationId("1"));
     ReceiveMessageRequest receive =
         ReceiveMessageRequest.builder()
             .queueUrl(orders)
@@ -292,10 +288,9 @@ class SqsIT {
         long begun = System.nanoTime();
         int before = clients.sentCount();
         waitFor("100 messages before kill " + kill)
-            .until(
-                () ->
-                    clients.sentCount() > before + 100
-                        && System.nanoTime() - begun > minPause.toNanos());
+            .until(() ->
+                clients.sentCount() > before + 100
+                    && System.nanoTime() - begun > minPause.toNanos());
         tool.run("kill-leader").done();
         tool.run("start all").done();
       }

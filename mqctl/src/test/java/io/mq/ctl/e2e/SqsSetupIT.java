@@ -224,12 +224,11 @@ class SqsSetupIT {
                 receive -> receive.queueUrl(queue).maxNumberOfMessages(10).waitTimeSeconds(1))
             .messages()
             .stream()
-            .map(
-                message ->
-                    DeleteMessageBatchRequestEntry.builder()
-                        .id(message.messageId())
-                        .receiptHandle(message.receiptHandle())
-                        .build())
+            .map(message ->
+                DeleteMessageBatchRequestEntry.builder()
+                    .id(message.messageId())
+                    .receiptHandle(message.receiptHandle())
+                    .build())
             .toList();
     if (!received.isEmpty()) {
       sqs.deleteMessageBatch(delete -> delete.queueUrl(queue).entries(received));

@@ -77,18 +77,16 @@ class SystemsIT {
     // The last reads, which the standbys refuse, have gone to the primary.
     assertTrue(
         history.operations().stream()
-            .noneMatch(
-                each ->
-                    each.process().startsWith("drain") && each.outcome() != Operation.Outcome.OK));
+            .noneMatch(each ->
+                each.process().startsWith("drain") && each.outcome() != Operation.Outcome.OK));
     FaultEvent begin = history.faults().getFirst();
     assertEquals(
         List.of(),
         history.operations().stream()
             .filter(each -> each.f().equals("write") && each.outcome() == Operation.Outcome.OK)
-            .filter(
-                each ->
-                    each.callIndex() > begin.index()
-                        && each.returnNanos() < begin.timeNanos() + 4_000_000_000L)
+            .filter(each ->
+                each.callIndex() > begin.index()
+                    && each.returnNanos() < begin.timeNanos() + 4_000_000_000L)
             .toList());
   }
 

@@ -143,11 +143,10 @@ class TemporaryClustersIT {
     assertTrue(new ClusterFolder(mqctl.folder(name)).exists(), "its owner is alive");
     // The guard is the process that reads the pipe. It would act if one of its helpers died first.
     processes().stream()
-        .filter(
-            each ->
-                environment(each).contains("\0FOLDER=")
-                    && each.info().command().orElse("").endsWith("sh")
-                    && each.children().findAny().isEmpty())
+        .filter(each ->
+            environment(each).contains("\0FOLDER=")
+                && each.info().command().orElse("").endsWith("sh")
+                && each.children().findAny().isEmpty())
         .forEach(ProcessHandle::destroyForcibly);
     owner.destroyForcibly().waitFor();
     assertTrue(new ClusterFolder(mqctl.folder(name)).exists(), "it has no guard");

@@ -117,19 +117,14 @@ final class Tool implements AutoCloseable {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     FutureTask<Integer> command =
-        new FutureTask<>(
-            () -> {
-              InputStream stdin = new ByteArrayInputStream(in.getBytes(StandardCharsets.UTF_8));
-              try (Context context =
-                  new Context(
-                      environment,
-                      stdin,
-                      new PrintWriter(out),
-                      new PrintWriter(err),
-                      Terminals.NONE)) {
-                return new CommandTree(context).run(List.of(words));
-              }
-            });
+        new FutureTask<>(() -> {
+          InputStream stdin = new ByteArrayInputStream(in.getBytes(StandardCharsets.UTF_8));
+          try (Context context =
+              new Context(
+                  environment, stdin, new PrintWriter(out), new PrintWriter(err), Terminals.NONE)) {
+            return new CommandTree(context).run(List.of(words));
+          }
+        });
     Thread.ofPlatform().name("mqctl").daemon().start(command);
     try {
       return new Ended(
@@ -279,12 +274,11 @@ final class Tool implements AutoCloseable {
     String clusters = state.resolve("mqctl/clusters").toString();
     List<ProcessHandle> nodes =
         ProcessHandle.allProcesses()
-            .filter(
-                process ->
-                    process.info().commandLine().orElse("").contains(clusters)
-                        || target(process, "cwd").startsWith(clusters)
-                        // A node with a data folder of its own still writes its log there.
-                        || target(process, "fd/1").startsWith(clusters))
+            .filter(process ->
+                process.info().commandLine().orElse("").contains(clusters)
+                    || target(process, "cwd").startsWith(clusters)
+                    // A node with a data folder of its own still writes its log there.
+                    || target(process, "fd/1").startsWith(clusters))
             .toList();
     nodes.forEach(ProcessHandle::destroyForcibly);
     nodes.forEach(node -> node.onExit().join());

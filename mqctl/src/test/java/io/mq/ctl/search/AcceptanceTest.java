@@ -121,19 +121,18 @@ class AcceptanceTest {
   @Test
   void another_failure_of_the_same_cell_counts_also_if_no_new_cluster_repeats_it() {
     Map<Integer, Status> verdicts = Map.of(1, Status.UNDECIDED, 100, Status.VIOLATION);
-    verdicts.forEach(
-        (times, verdict) -> {
-          SimulatedSearch search =
-              search(failing(Outage.FAILOVER), "db:failover", "")
-                  .accepting(file(FAILOVER))
-                  .distorting(also("wrong answer: charged twice", times))
-                  .call(HOURS);
+    verdicts.forEach((times, verdict) -> {
+      SimulatedSearch search =
+          search(failing(Outage.FAILOVER), "db:failover", "")
+              .accepting(file(FAILOVER))
+              .distorting(also("wrong answer: charged twice", times))
+              .call(HOURS);
 
-          assertEquals(verdict, search.status());
-          assertEquals(
-              List.of(key("db:failover", "wrong answer: charged twice")),
-              search.result().review().open());
-        });
+      assertEquals(verdict, search.status());
+      assertEquals(
+          List.of(key("db:failover", "wrong answer: charged twice")),
+          search.result().review().open());
+    });
   }
 
   @Test
@@ -175,14 +174,13 @@ class AcceptanceTest {
             "db: failover",
                 "expected a cell such as db:failover, or a point; got \"db: failover\".",
             "failover", "expected a cell such as db:failover, or a point; got \"failover\".")
-        .forEach(
-            (place, message) ->
-                assertEquals(
-                    "mq-accepted.yaml, line 1: " + message,
-                    assertThrows(
-                            ClusterException.class,
-                            () -> new TrialKeys(file(key(place, "x")), soundShop().layout()))
-                        .getMessage()));
+        .forEach((place, message) ->
+            assertEquals(
+                "mq-accepted.yaml, line 1: " + message,
+                assertThrows(
+                        ClusterException.class,
+                        () -> new TrialKeys(file(key(place, "x")), soundShop().layout()))
+                    .getMessage()));
   }
 
   /** Lets each run with a fault have one failure although its requests were answered. */

@@ -101,16 +101,11 @@ class AlsoSeenTest {
 
     SimulatedSearch search =
         search(soundShop(), "db:kill,db:pause", "")
-            .distorting(
-                it ->
-                    showing(
-                        it,
-                        new Observed(
-                            errors,
-                            List.of(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            Optional.empty())))
+            .distorting(it ->
+                showing(
+                    it,
+                    new Observed(
+                        errors, List.of(), Optional.empty(), Optional.empty(), Optional.empty())))
             .call(1)
             .call(HOURS);
     search.result(folder).write();

@@ -67,13 +67,8 @@ class ApplicationTest {
           "n2",
           1_000,
           IntStream.range(0, count)
-              .mapToObj(
-                  i ->
-                      verb
-                          + " tree/"
-                          + (char) ('a' + i % 26)
-                          + (char) ('a' + i / 26)
-                          + " after write")
+              .mapToObj(i ->
+                  verb + " tree/" + (char) ('a' + i % 26) + (char) ('a' + i / 26) + " after write")
               .toArray(String[]::new));
     }
     Options usual = SimulatedSearch.options("kill,pause", "");
@@ -225,17 +220,16 @@ class ApplicationTest {
 
     SimulatedSearch search =
         search(soundShop(), "kill", "points")
-            .distorting(
-                it ->
-                    new Result(
-                        back,
-                        true,
-                        false,
-                        it.tookMillis(),
-                        it.faults(),
-                        it.tests(),
-                        it.sights(),
-                        Observed.NOTHING))
+            .distorting(it ->
+                new Result(
+                    back,
+                    true,
+                    false,
+                    it.tookMillis(),
+                    it.faults(),
+                    it.tests(),
+                    it.sights(),
+                    Observed.NOTHING))
             .call(HOURS);
 
     assertEquals(Status.OK, search.status());

@@ -156,11 +156,10 @@ class AtPointsTest {
             .stream()
             .flatMap(
                 it -> it.job().task() instanceof Task.Try trial ? Stream.of(trial) : Stream.empty())
-            .filter(
-                trial ->
-                    trial.script().moves().stream()
-                        .flatMap(move -> move.aim().stream())
-                        .anyMatch(aim -> aim.unsyncedBytes() > 0))
+            .filter(trial ->
+                trial.script().moves().stream()
+                    .flatMap(move -> move.aim().stream())
+                    .anyMatch(aim -> aim.unsyncedBytes() > 0))
             .toList();
 
     assertFalse(trials.isEmpty());

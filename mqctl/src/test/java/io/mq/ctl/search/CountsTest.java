@@ -87,16 +87,13 @@ class CountsTest {
   void the_simplest_trial_tells_a_finding_although_it_came_later() {
     SimulatedSearch search =
         search(soundShop(), "db,kill,pause", "points")
-            .rewriting(
-                (script, it) -> {
-                  if (!it.faults().haveActed()) {
-                    return it;
-                  }
-                  Result lost = failing(it, Symptom.Kind.WRONG_RESULT, "LOST");
-                  return script.moves().getFirst().outage().stopsNodes()
-                      ? lost
-                      : beforeAnyFault(lost);
-                })
+            .rewriting((script, it) -> {
+              if (!it.faults().haveActed()) {
+                return it;
+              }
+              Result lost = failing(it, Symptom.Kind.WRONG_RESULT, "LOST");
+              return script.moves().getFirst().outage().stopsNodes() ? lost : beforeAnyFault(lost);
+            })
             .call(HOURS);
 
     assertEquals("VIOLATION No fault needed.", search.verdict());
@@ -177,11 +174,10 @@ class CountsTest {
     SimulatedSearch search =
         search(soundShop(), "", "points")
             .withJobs(4)
-            .distorting(
-                it ->
-                    it.faults().haveActed() && runs.incrementAndGet() == 3
-                        ? failing(it, Symptom.Kind.EXIT, "web EXITS")
-                        : it)
+            .distorting(it ->
+                it.faults().haveActed() && runs.incrementAndGet() == 3
+                    ? failing(it, Symptom.Kind.EXIT, "web EXITS")
+                    : it)
             .call(HOURS);
 
     assertFalse(search.progress().findings().getFirst().first().wasAlone());

@@ -53,16 +53,15 @@ class FollowUpTest {
     SimulatedSearch search =
         search(model, "", "")
             .withJobs(1)
-            .rewriting(
-                (script, it) ->
-                    script.moves().stream().anyMatch(move -> move.outage() == Outage.PAUSE)
-                            && it.outcome().failures() > 0
-                        ? Stories.failing(
-                                "expected 1, got 2",
-                                SeenFailure.Sign.UNUSUAL,
-                                SeenFailure.Absence.PARTLY)
-                            .apply(it)
-                        : it)
+            .rewriting((script, it) ->
+                script.moves().stream().anyMatch(move -> move.outage() == Outage.PAUSE)
+                        && it.outcome().failures() > 0
+                    ? Stories.failing(
+                            "expected 1, got 2",
+                            SeenFailure.Sign.UNUSUAL,
+                            SeenFailure.Absence.PARTLY)
+                        .apply(it)
+                    : it)
             .callUntilViolation(HOURS);
 
     List<String> next =

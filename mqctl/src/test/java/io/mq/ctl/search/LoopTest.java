@@ -215,11 +215,10 @@ class LoopTest {
   void a_limit_that_expires_while_mqctl_starves_proves_nothing() {
     SimulatedSearch search =
         search(soundShop(), "db:kill", "")
-            .distorting(
-                it ->
-                    it.faults().haveActed()
-                        ? changed(it, failure(it, Symptom.Kind.NOT_BACK), true)
-                        : it);
+            .distorting(it ->
+                it.faults().haveActed()
+                    ? changed(it, failure(it, Symptom.Kind.NOT_BACK), true)
+                    : it);
 
     assertEquals(
         "UNDECIDED db:kill proves nothing: It fails. The machine was too busy to time it.",

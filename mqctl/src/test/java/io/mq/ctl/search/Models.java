@@ -441,20 +441,18 @@ public final class Models {
                     hit.move().outage() == Outage.POWER_LOSS
                         && hit.spot().isEmpty()
                         && earlier.stream()
-                            .anyMatch(
-                                it ->
-                                    it.node().equals(hit.node())
-                                        && it.is(Outage.DISK_FULL, "write snap"))),
+                            .anyMatch(it ->
+                                it.node().equals(hit.node())
+                                    && it.is(Outage.DISK_FULL, "write snap"))),
         server("retried sync among the many of a checkpoint", 1, 3_000)
             .at("n1", Occasion.WORK, 4_000, 1, numbered("sync state/%s after sync", 12))
-            .with(
-                it ->
-                    it.spots.add(
-                        new Model.Spot(
-                            List.of("n1"),
-                            new Point("sync table after write", true, false, 1, 30_000),
-                            Occasion.WORK,
-                            4_000)))
+            .with(it ->
+                it.spots.add(
+                    new Model.Spot(
+                        List.of("n1"),
+                        new Point("sync table after write", true, false, 1, 30_000),
+                        Occasion.WORK,
+                        4_000)))
             .bug(
                 Effect.DAMAGE,
                 (hit, _, _) -> hit.is(FaultVariant.DROPS_BYTES_AND_RUNS_ON, "sync table")));

@@ -87,9 +87,8 @@ class NightlySearchTest {
     Saved found = new SimulatedSearch(broken, 1, options).callUntilViolation(HOURS).saved();
     Model fixed =
         Models.named("crash in recovery")
-            .with(
-                it ->
-                    it.spots.removeIf(spot -> spot.point().toString().contains("checkpoint.tmp")));
+            .with(it ->
+                it.spots.removeIf(spot -> spot.point().toString().contains("checkpoint.tmp")));
 
     String screen = night(fixed, options, found, HOURS).result().lines(false).toString();
 
@@ -150,11 +149,10 @@ class NightlySearchTest {
     SimulatedSearch busy =
         new SimulatedSearch(model, 1, OPTIONS)
             .withJobs(1)
-            .distorting(
-                it ->
-                    it.faults().haveActed()
-                        ? Stories.changed(it, Stories.failure(it, Symptom.Kind.HANG), true)
-                        : it)
+            .distorting(it ->
+                it.faults().haveActed()
+                    ? Stories.changed(it, Stories.failure(it, Symptom.Kind.HANG), true)
+                    : it)
             .from(afterFailures("db:kill"))
             .call(NIGHT);
     assertTrue(cells(busy).contains("db:kill"), cells(busy).toString());

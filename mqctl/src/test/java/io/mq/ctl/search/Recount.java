@@ -46,15 +46,14 @@ final class Recount {
   }
 
   static void check(SimulatedSearch search) {
-    assertDoesNotThrow(
-        () -> {
-          Recount recount = new Recount(search);
-          recount.checkVerdict();
-          recount.checkTries();
-          recount.checkStorms();
-          recount.checkOutages();
-          recount.checkPoints();
-        });
+    assertDoesNotThrow(() -> {
+      Recount recount = new Recount(search);
+      recount.checkVerdict();
+      recount.checkTries();
+      recount.checkStorms();
+      recount.checkOutages();
+      recount.checkPoints();
+    });
   }
 
   private Stream<Result> results() {
@@ -76,9 +75,8 @@ final class Recount {
     for (Suspicion finding : search.progress().findings()) {
       List<Result> repeats =
           search.jobs.stream()
-              .filter(
-                  it ->
-                      it.job().task() instanceof Task.Repeat task && task.finding() == finding.id())
+              .filter(it ->
+                  it.job().task() instanceof Task.Repeat task && task.finding() == finding.id())
               .flatMap(it -> it.result().stream())
               .toList();
       for (Finding entry : result.entries()) {

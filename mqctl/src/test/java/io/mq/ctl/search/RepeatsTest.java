@@ -34,12 +34,11 @@ class RepeatsTest {
 
     SimulatedSearch search =
         Stories.search(shop, "db:kill", "")
-            .distorting(
-                it ->
-                    !it.faults().haveActed() || trials.incrementAndGet() == 1
-                        ? first.apply(it)
-                        : Stories.changed(
-                            later.apply(it), Stories.failure(it, Symptom.Kind.TEST_FAILS), false))
+            .distorting(it ->
+                !it.faults().haveActed() || trials.incrementAndGet() == 1
+                    ? first.apply(it)
+                    : Stories.changed(
+                        later.apply(it), Stories.failure(it, Symptom.Kind.TEST_FAILS), false))
             .call(Stories.HOURS);
 
     assertEquals(verdict, search.status().name(), search.verdict());

@@ -266,12 +266,11 @@ final class SimulatedCluster {
           && hits.reversed().stream()
               .filter(hit -> hit.node().equals(node))
               .findFirst()
-              .filter(
-                  hit ->
-                      hit.stops()
-                          && (spot.occasion() == Occasion.RESTART
-                              || hit.move().forMillis() >= 10_000
-                              || hit.isCatchingUp()))
+              .filter(hit ->
+                  hit.stops()
+                      && (spot.occasion() == Occasion.RESTART
+                          || hit.move().forMillis() >= 10_000
+                          || hit.isCatchingUp()))
               .isPresent();
     }
 
@@ -518,15 +517,11 @@ final class SimulatedCluster {
     /** All that the victim of a plain outage does at work is near. */
     private List<Outcome.Lead> leads() {
       return previous.filter(hit -> hit.spot().isEmpty() && script.countsPoints()).stream()
-          .flatMap(
-              hit ->
-                  model.spots.stream()
-                      .filter(
-                          it -> it.occasion() == Occasion.WORK && it.nodes().contains(hit.node()))
-                      .limit(8)
-                      .map(
-                          it ->
-                              new Outcome.Lead(hit.move().outage(), hit.node(), it.point().name())))
+          .flatMap(hit ->
+              model.spots.stream()
+                  .filter(it -> it.occasion() == Occasion.WORK && it.nodes().contains(hit.node()))
+                  .limit(8)
+                  .map(it -> new Outcome.Lead(hit.move().outage(), hit.node(), it.point().name())))
           .toList();
     }
 
@@ -534,15 +529,14 @@ final class SimulatedCluster {
     private List<SeenFailure> quotes() {
       return failedCases.entrySet().stream()
           .filter(it -> it.getKey().equals("bug"))
-          .map(
-              it ->
-                  new SeenFailure(
-                      0,
-                      List.of("bug"),
-                      "expected 1, got 2",
-                      SeenFailure.Sign.ANSWERED,
-                      SeenFailure.Absence.NONE,
-                      it.getValue()))
+          .map(it ->
+              new SeenFailure(
+                  0,
+                  List.of("bug"),
+                  "expected 1, got 2",
+                  SeenFailure.Sign.ANSWERED,
+                  SeenFailure.Absence.NONE,
+                  it.getValue()))
           .toList();
     }
 

@@ -142,10 +142,9 @@ class StormPlanTest {
     SimulatedSearch search = search(raft, "", "").withJobs(1).call(HOURS);
     List<SimulatedSearch.Running> storms =
         search.jobs.reversed().stream()
-            .dropWhile(
-                it ->
-                    it.job().task().attempts().stream()
-                        .noneMatch(attempt -> attempt.share() == Attempt.Share.STORMS))
+            .dropWhile(it ->
+                it.job().task().attempts().stream()
+                    .noneMatch(attempt -> attempt.share() == Attempt.Share.STORMS))
             .filter(it -> it.job().task().attempts().stream().anyMatch(Attempt::isStorm))
             .toList();
 

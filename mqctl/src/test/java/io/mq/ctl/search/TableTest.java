@@ -68,11 +68,10 @@ class TableTest {
     SimulatedSearch search = search(soundShop(), "", "points").withJobs(1).call(HOURS);
     List<String> cells =
         search.jobs.stream()
-            .flatMap(
-                it ->
-                    it.job().task() instanceof Task.Try task
-                        ? task.attempts().stream()
-                        : Stream.empty())
+            .flatMap(it ->
+                it.job().task() instanceof Task.Try task
+                    ? task.attempts().stream()
+                    : Stream.empty())
             .map(Attempt::key)
             .distinct()
             .toList();
@@ -97,17 +96,16 @@ class TableTest {
   void a_service_that_no_test_reaches_is_never_back() {
     Model model =
         soundShop()
-            .with(
-                it ->
-                    it.topology =
-                        new Topology(
-                            List.of(),
-                            List.of("n2"),
-                            List.of(),
-                            List.of("test_mail"),
-                            true,
-                            List.of(),
-                            List.of()));
+            .with(it ->
+                it.topology =
+                    new Topology(
+                        List.of(),
+                        List.of("n2"),
+                        List.of(),
+                        List.of("test_mail"),
+                        true,
+                        List.of(),
+                        List.of()));
     SimulatedSearch search = search(model, "kill", "points").call(HOURS);
 
     assertEquals(List.of("web", "no test"), column(search, 1));
@@ -235,11 +233,10 @@ class TableTest {
   private static SimulatedSearch exitingInRuns(Integer... numbers) {
     AtomicInteger runs = new AtomicInteger();
     return search(soundShop(), "db", "")
-        .distorting(
-            it ->
-                List.of(numbers).contains(runs.incrementAndGet())
-                    ? changed(it, failure(it, Symptom.Kind.EXIT), false)
-                    : it);
+        .distorting(it ->
+            List.of(numbers).contains(runs.incrementAndGet())
+                ? changed(it, failure(it, Symptom.Kind.EXIT), false)
+                : it);
   }
 
   @Test
@@ -266,11 +263,8 @@ class TableTest {
                 Stories.shop(Model.Effect.DAMAGE, (hit, _, _) -> hit.stops()),
                 "db:kill,db:pause",
                 "")
-            .distorting(
-                it ->
-                    it.accuses()
-                        ? it.with(it.outcome().remarking(Remark.Why.BLOCKED.about("")))
-                        : it)
+            .distorting(it ->
+                it.accuses() ? it.with(it.outcome().remarking(Remark.Why.BLOCKED.about(""))) : it)
             .call(Stories.HOURS);
 
     assertEquals(List.of("db", "tests block", "BACK"), Stories.column(search, 0));

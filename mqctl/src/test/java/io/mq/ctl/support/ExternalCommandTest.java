@@ -33,12 +33,11 @@ class ExternalCommandTest {
   private ExternalCommand stubborn() {
     return new ExternalCommand(sh("trap '' TERM; (sleep 600; :) & wait"))
         .input("x".repeat(1 << 20))
-        .onStart(
-            process -> {
-              waitFor("a grandchild").until(() -> process.descendants().count() == 2);
-              tree.add(process.toHandle());
-              process.descendants().forEach(tree::add);
-            });
+        .onStart(process -> {
+          waitFor("a grandchild").until(() -> process.descendants().count() == 2);
+          tree.add(process.toHandle());
+          process.descendants().forEach(tree::add);
+        });
   }
 
   /** An orphan may stay a zombie, which has no command. */
@@ -57,11 +56,10 @@ class ExternalCommandTest {
   void an_interrupt_kills_the_whole_tree_and_stays_pending() {
     ExternalCommand command = stubborn();
     Thread test = Thread.currentThread();
-    Thread.startVirtualThread(
-        () -> {
-          waitFor("the tree").until(() -> tree.size() == 3);
-          test.interrupt();
-        });
+    Thread.startVirtualThread(() -> {
+      waitFor("the tree").until(() -> tree.size() == 3);
+      test.interrupt();
+    });
 
     assertThrows(ClusterException.class, () -> command.run(AMPLE));
 

@@ -32,21 +32,19 @@ public final class Simulator {
   /** Records a run. {@code journal} gets chunks as {@link JournalWriter} writes them. */
   @JSExport
   public static String record(String run, Receiver journal) {
-    return answered(
-        () -> {
-          Run parsed = Run.parse(run);
-          JournalWriter writer = new JournalWriter();
-          Simulation.Result result =
-              parsed.record(
-                  event -> {
-                    writer.add(event);
-                    if (writer.size() > CHUNK_CHARACTERS) {
-                      journal.take(writer.take());
-                    }
-                  });
-          journal.take(writer.take());
-          return parsed.command() + "\n" + result.options().durationNanos() / 1e6;
-        });
+    return answered(() -> {
+      Run parsed = Run.parse(run);
+      JournalWriter writer = new JournalWriter();
+      Simulation.Result result =
+          parsed.record(event -> {
+            writer.add(event);
+            if (writer.size() > CHUNK_CHARACTERS) {
+              journal.take(writer.take());
+            }
+          });
+      journal.take(writer.take());
+      return parsed.command() + "\n" + result.options().durationNanos() / 1e6;
+    });
   }
 
   /** Returns one line for each rule that can be broken: its name, a tab, and what nodes then do. */
@@ -62,23 +60,22 @@ public final class Simulator {
   /** Runs one seed without a rule. Returns the simplest run that breaks a promise, or nothing. */
   @JSExport
   public static String search(String rule, int seed) {
-    return answered(
-        () -> {
-          BrokenRule broken = BrokenRule.of(rule);
-          Run first =
-              Run.parse(
-                  "seed=%d&profile=%s&ticks=%d&break=%s"
-                      .formatted(seed, broken.profile().describe(), SEARCH_TICKS, rule));
-          Simulation.Result result = first.run();
-          if (result.isClean()) {
-            return "";
-          }
-          SimOptions simplest =
-              new Shrinker(options -> new Run(options, Optional.of(broken)).run())
-                  .shrink(result)
-                  .options();
-          return new Run(simplest, Optional.of(broken)).link();
-        });
+    return answered(() -> {
+      BrokenRule broken = BrokenRule.of(rule);
+      Run first =
+          Run.parse(
+              "seed=%d&profile=%s&ticks=%d&break=%s"
+                  .formatted(seed, broken.profile().describe(), SEARCH_TICKS, rule));
+      Simulation.Result result = first.run();
+      if (result.isClean()) {
+        return "";
+      }
+      SimOptions simplest =
+          new Shrinker(options -> new Run(options, Optional.of(broken)).run())
+              .shrink(result)
+              .options();
+      return new Run(simplest, Optional.of(broken)).link();
+    });
   }
 
   /** Returns the number of trace lines of a run and their hash, to compare with other machines. */

@@ -63,16 +63,15 @@ final class IdleHeap {
     Thread.ofPlatform()
         .daemon()
         .name("idle-heap")
-        .start(
-            () -> {
-              IdleHeap heap = new IdleHeap();
-              MqNode.sleep(INTERVAL.toMillis());
-              while (!Thread.currentThread().isInterrupted()) {
-                Duration before = cpu();
-                MqNode.sleep(INTERVAL.toMillis());
-                heap.observe(cpu().minus(before), Runtime.getRuntime().totalMemory());
-              }
-            });
+        .start(() -> {
+          IdleHeap heap = new IdleHeap();
+          MqNode.sleep(INTERVAL.toMillis());
+          while (!Thread.currentThread().isInterrupted()) {
+            Duration before = cpu();
+            MqNode.sleep(INTERVAL.toMillis());
+            heap.observe(cpu().minus(before), Runtime.getRuntime().totalMemory());
+          }
+        });
   }
 
   private static Duration cpu() {

@@ -104,12 +104,11 @@ final class InitialData {
   private static Optional<Command> command(InitialState.Entry entry) {
     return entry
         .topic()
-        .map(
-            topic ->
-                entry
-                    .message()
-                    .<Command>map(message -> Command.Put.of(topic, List.of(Body.of(message))))
-                    .orElseGet(() -> new Command.CreateTopic(topic)));
+        .map(topic ->
+            entry
+                .message()
+                .<Command>map(message -> Command.Put.of(topic, List.of(Body.of(message))))
+                .orElseGet(() -> new Command.CreateTopic(topic)));
   }
 
   /**

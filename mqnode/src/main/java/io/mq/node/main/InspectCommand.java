@@ -121,14 +121,13 @@ final class InspectCommand implements Callable<Integer> {
         "snapshot",
             report
                 .snapshot()
-                .map(
-                    snapshot ->
-                        Json.object(
-                            "file", snapshot.name(),
-                            "index", snapshot.point().index().value(),
-                            "term", snapshot.point().term().value(),
-                            "bytes", snapshot.payloadBytes(),
-                            "members", snapshot.point().configuration().describe()))
+                .map(snapshot ->
+                    Json.object(
+                        "file", snapshot.name(),
+                        "index", snapshot.point().index().value(),
+                        "term", snapshot.point().term().value(),
+                        "bytes", snapshot.payloadBytes(),
+                        "members", snapshot.point().configuration().describe()))
                 .orElse(null),
         "damages", report.damages().stream().map(Json::fields).toList(),
         "underRepair", report.underRepair().orElse(null),

@@ -47,9 +47,8 @@ record LockedDirectory(FileDisk files, DataDirectory data) implements AutoClosea
       data.opened()
           .snapshots()
           .newest()
-          .map(
-              snapshot ->
-                  "snapshot " + snapshot.point().describe() + " with " + messages + " messages")
+          .map(snapshot ->
+              "snapshot " + snapshot.point().describe() + " with " + messages + " messages")
           .ifPresent(log);
       return new LockedDirectory(files, data);
     } catch (IOException e) {

@@ -29,15 +29,14 @@ final class LoopbackCheck {
             .toList();
     return loopback(own, resolver)
         .filter(_ -> !remote.isEmpty())
-        .map(
-            address ->
-                (address.equals(own)
-                        ? own + " is a loopback address"
-                        : own + " resolves to the loopback address " + address + " here")
-                    + ", so its peers ("
-                    + String.join(", ", remote)
-                    + ") and clients on other machines cannot reach this node; correct /etc/hosts,"
-                    + " or put the machine's IP address into the configuration file");
+        .map(address ->
+            (address.equals(own)
+                    ? own + " is a loopback address"
+                    : own + " resolves to the loopback address " + address + " here")
+                + ", so its peers ("
+                + String.join(", ", remote)
+                + ") and clients on other machines cannot reach this node; correct /etc/hosts,"
+                + " or put the machine's IP address into the configuration file");
   }
 
   private static Optional<String> loopback(String host, Resolver resolver) {

@@ -73,11 +73,10 @@ final class MemberAddresses {
   SortedMap<NodeId, String> current() {
     SortedMap<NodeId, String> current = new TreeMap<>(recorded);
     // A leader that listens on 0.0.0.0 records that for itself.
-    current.replaceAll(
-        (node, text) ->
-            MemberAddress.parse(text).filter(MemberAddress::isWildcard).isPresent()
-                ? file.getOrDefault(node, text)
-                : text);
+    current.replaceAll((node, text) ->
+        MemberAddress.parse(text).filter(MemberAddress::isWildcard).isPresent()
+            ? file.getOrDefault(node, text)
+            : text);
     unrecorded().forEach((node, address) -> current.put(node, address.text()));
     return current;
   }

@@ -97,12 +97,11 @@ final class MemberLinks implements PeerEndpoint.Authorizer {
       var _ =
           replica
               .changeMembers(new MemberChange.Move(moves))
-              .thenAccept(
-                  outcome -> {
-                    if (outcome instanceof AdminOutcome.Done<Configuration>) {
-                      moves.forEach((node, to) -> log.accept(node + " has moved to " + to.text()));
-                    }
-                  });
+              .thenAccept(outcome -> {
+                if (outcome instanceof AdminOutcome.Done<Configuration>) {
+                  moves.forEach((node, to) -> log.accept(node + " has moved to " + to.text()));
+                }
+              });
     }
     links.later(() -> recordMoves(replica, log));
   }

@@ -123,24 +123,22 @@ public final class MqNode implements Callable<Integer> {
   /** Reports wrong usage in one line, which mqctl can pass on. */
   private static CommandLine tool(Object command) {
     return withShortErrors(new CommandLine(command))
-        .setParameterExceptionHandler(
-            (e, _) -> {
-              CommandLine line = e.getCommandLine();
-              line.getErr().println(line.getCommandName() + ": " + e.getMessage());
-              return ExitCode.USAGE;
-            });
+        .setParameterExceptionHandler((e, _) -> {
+          CommandLine line = e.getCommandLine();
+          line.getErr().println(line.getCommandName() + ": " + e.getMessage());
+          return ExitCode.USAGE;
+        });
   }
 
   private static CommandLine withShortErrors(CommandLine line) {
     return line.setExpandAtFiles(false)
-        .setExecutionExceptionHandler(
-            (e, command, parsed) -> {
-              // The message of such an exception is nothing but the name of the file.
-              String reason = e instanceof AccessDeniedException ? ": permission denied" : "";
-              command.getErr().println(command.getCommandName() + ": " + e.getMessage() + reason);
-              command.getErr().flush();
-              return ExitCode.SOFTWARE;
-            });
+        .setExecutionExceptionHandler((e, command, parsed) -> {
+          // The message of such an exception is nothing but the name of the file.
+          String reason = e instanceof AccessDeniedException ? ": permission denied" : "";
+          command.getErr().println(command.getCommandName() + ": " + e.getMessage() + reason);
+          command.getErr().flush();
+          return ExitCode.SOFTWARE;
+        });
   }
 
   @Override
@@ -273,16 +271,15 @@ public final class MqNode implements Callable<Integer> {
             backup,
             MemoryBudget.of(config).restoredBytes(),
             options.isOpen() && !options.mayBeOpen())
-        .ifPresent(
-            restored ->
-                log.accept(
-                    "restored the backup of "
-                        + restored.createdAt()
-                        + ": "
-                        + restored.messages()
-                        + " messages in "
-                        + restored.topics()
-                        + " topics"));
+        .ifPresent(restored ->
+            log.accept(
+                "restored the backup of "
+                    + restored.createdAt()
+                    + ": "
+                    + restored.messages()
+                    + " messages in "
+                    + restored.topics()
+                    + " topics"));
   }
 
   private static void stop(Node node) {
@@ -292,11 +289,10 @@ public final class MqNode implements Callable<Integer> {
     // Ends the process even if closing hangs.
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              sleep(STOP_MILLIS);
-              NodeProcess.halt(ExitCode.SOFTWARE);
-            });
+        .start(() -> {
+          sleep(STOP_MILLIS);
+          NodeProcess.halt(ExitCode.SOFTWARE);
+        });
     try {
       node.stop();
     } catch (IOException | InterruptedException e) {

@@ -361,10 +361,9 @@ final class Node {
     Thread.ofPlatform()
         .daemon()
         .name("loopback-check")
-        .start(
-            () ->
-                LoopbackCheck.warning(config, InetAddress::getByName)
-                    .ifPresent(log.andThen(events::members)));
+        .start(() ->
+            LoopbackCheck.warning(config, InetAddress::getByName)
+                .ifPresent(log.andThen(events::members)));
   }
 
   private static LockedDirectory openData(

@@ -92,13 +92,12 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
   /** Lets followers forward requests to a server from now on. */
   void serveForwarded(
       HttpServer clients, long maxSilentMillis, ToLongFunction<NodeId> silentMillis) {
-    endpoint.acceptPipes(
-        peer ->
-            new ForwardedRequests(
-                clients,
-                () -> faults.blocks(peer),
-                maxSilentMillis,
-                () -> silentMillis.applyAsLong(peer)));
+    endpoint.acceptPipes(peer ->
+        new ForwardedRequests(
+            clients,
+            () -> faults.blocks(peer),
+            maxSilentMillis,
+            () -> silentMillis.applyAsLong(peer)));
   }
 
   /** Returns the way on which requests are forwarded to a node. */

@@ -121,9 +121,8 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   public void session(
       long id, long idleMillis, long expiresMillis, long lastSequence, Map<Long, Result> answers) {
     List<Sessions.Remembered> remembered = new ArrayList<>();
-    answers.forEach(
-        (sequence, answer) ->
-            remembered.add(new Sessions.Remembered(sequence, Sessions.ANY_REQUEST, answer)));
+    answers.forEach((sequence, answer) ->
+        remembered.add(new Sessions.Remembered(sequence, Sessions.ANY_REQUEST, answer)));
     state.sessions.restore(
         new Sessions.Snapshot(id, idleMillis, expiresMillis, lastSequence, remembered));
   }

@@ -492,14 +492,13 @@ public class QueueState {
     return result instanceof Result.References(List<Result.Reference> messages)
         ? new Result.References(
             messages.stream()
-                .map(
-                    each ->
-                        new Result.Reference(
-                            each.receipt(),
-                            each.body(),
-                            each.deadLetter(),
-                            MessageTimes.NONE,
-                            each.ahead()))
+                .map(each ->
+                    new Result.Reference(
+                        each.receipt(),
+                        each.body(),
+                        each.deadLetter(),
+                        MessageTimes.NONE,
+                        each.ahead()))
                 .toList())
         : result;
   }

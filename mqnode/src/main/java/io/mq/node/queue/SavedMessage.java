@@ -55,12 +55,11 @@ final class SavedMessage {
     }
     queued
         .deadLetter()
-        .ifPresent(
-            origin -> {
-              options.put(DEAD_LETTER_OF, origin.topic());
-              options.put(DEAD_LETTER_ID, Long.toString(origin.messageId()));
-              options.put(DELIVERIES, Integer.toString(origin.deliveries()));
-            });
+        .ifPresent(origin -> {
+          options.put(DEAD_LETTER_OF, origin.topic());
+          options.put(DEAD_LETTER_ID, Long.toString(origin.messageId()));
+          options.put(DELIVERIES, Integer.toString(origin.deliveries()));
+        });
     return new BackupMessage(queued.id(), queued.deliveries(), stored.putMillis(), options);
   }
 
@@ -69,12 +68,11 @@ final class SavedMessage {
     TreeMap<String, String> attributes = new TreeMap<>();
     options
         .tailMap(ATTRIBUTE)
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(ATTRIBUTE)) {
-                attributes.put(name.substring(ATTRIBUTE.length()), value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith(ATTRIBUTE)) {
+            attributes.put(name.substring(ATTRIBUTE.length()), value);
+          }
+        });
     return new Message(
         Optional.ofNullable(options.get(GROUP)),
         Optional.ofNullable(options.get(DEDUPLICATION_ID)),
@@ -102,12 +100,11 @@ final class SavedMessage {
   static Optional<DeadLetter> deadLetter(BackupMessage saved) {
     SortedMap<String, String> options = saved.options();
     return Optional.ofNullable(options.get(DEAD_LETTER_OF))
-        .map(
-            topic ->
-                new DeadLetter(
-                    topic,
-                    Long.parseLong(options.get(DEAD_LETTER_ID)),
-                    Integer.parseInt(options.get(DELIVERIES))));
+        .map(topic ->
+            new DeadLetter(
+                topic,
+                Long.parseLong(options.get(DEAD_LETTER_ID)),
+                Integer.parseInt(options.get(DELIVERIES))));
   }
 
   private static void putTime(Map<String, String> options, String name, long millis) {

@@ -88,11 +88,10 @@ final class Sessions {
     /** Returns false if the answer to a sequence number is that to another request. */
     boolean isOf(long sequence, long request) {
       return answers.stream()
-          .noneMatch(
-              each ->
-                  each.sequence() == sequence
-                      && each.request() != ANY_REQUEST
-                      && each.request() != request);
+          .noneMatch(each ->
+              each.sequence() == sequence
+                  && each.request() != ANY_REQUEST
+                  && each.request() != request);
     }
 
     boolean isConfirmed(long sequence) {

@@ -144,14 +144,13 @@ final class StateCodec {
 
     private void timed(IdMap.Snapshot<Timed> messages) throws E {
       putInt(messages.size());
-      messages.forEach(
-          (_, timed) -> {
-            message(timed.message());
-            putLong(timed.untilMillis());
-            if (format >= Formats.RETRIED_LEASES) {
-              request(timed.request());
-            }
-          });
+      messages.forEach((_, timed) -> {
+        message(timed.message());
+        putLong(timed.untilMillis());
+        if (format >= Formats.RETRIED_LEASES) {
+          request(timed.request());
+        }
+      });
     }
 
     private void request(Optional<Request> request) throws E {

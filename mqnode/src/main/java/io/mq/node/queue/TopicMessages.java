@@ -258,11 +258,10 @@ final class TopicMessages {
   /** Removes and returns what {@link #findExpired} finds. */
   Optional<QueuedMessage> takeExpired(Receipt receipt) {
     Optional<QueuedMessage> found = ready.find(receipt);
-    found.ifPresent(
-        message -> {
-          ready.remove(message);
-          count(message, -1);
-        });
+    found.ifPresent(message -> {
+      ready.remove(message);
+      count(message, -1);
+    });
     return found;
   }
 

@@ -68,14 +68,13 @@ final class Topics {
   /** Returns the topics from which {@code target} has dead letters, or will get them. */
   Stream<TopicQueue> originsOf(TopicQueue target) {
     return all().stream()
-        .filter(
-            topic ->
-                target.messages().origins().containsKey(topic.name())
-                    || topic
-                        .settings()
-                        .deadLetters()
-                        .filter(to -> to.topic().equals(target.name()))
-                        .isPresent());
+        .filter(topic ->
+            target.messages().origins().containsKey(topic.name())
+                || topic
+                    .settings()
+                    .deadLetters()
+                    .filter(to -> to.topic().equals(target.name()))
+                    .isPresent());
   }
 
   DeletedTopics deleted() {

@@ -64,9 +64,8 @@ final class Election {
   private long quorumHeardAtTick(Role.Leader leader) {
     return state
         .quorum()
-        .agreed(
-            node ->
-                node.equals(state.self) ? state.nowTick : heardAtTick(leader.followers.get(node)));
+        .agreed(node ->
+            node.equals(state.self) ? state.nowTick : heardAtTick(leader.followers.get(node)));
   }
 
   /** Returns the ticks until this leader steps down if it hears from no follower. */

@@ -395,18 +395,17 @@ public final class RaftCore {
 
   private List<RaftStatus.FollowerStatus> followers(Role.Leader leader) {
     List<RaftStatus.FollowerStatus> followers = new ArrayList<>();
-    leader.followers.forEach(
-        (node, progress) ->
-            followers.add(
-                new RaftStatus.FollowerStatus(
-                    node,
-                    progress.matchIndex(),
-                    progress.nextIndex(),
-                    progress.modeName(),
-                    progress.inflightBytes(),
-                    state.isActive(progress),
-                    state.nowTick - progress.heardAtTick(),
-                    progress.isRepairing())));
+    leader.followers.forEach((node, progress) ->
+        followers.add(
+            new RaftStatus.FollowerStatus(
+                node,
+                progress.matchIndex(),
+                progress.nextIndex(),
+                progress.modeName(),
+                progress.inflightBytes(),
+                state.isActive(progress),
+                state.nowTick - progress.heardAtTick(),
+                progress.isRepairing())));
     return followers;
   }
 }

@@ -51,14 +51,13 @@ final class Replication {
     leader
         .followers
         .entrySet()
-        .removeIf(
-            follower -> {
-              boolean removed = !state.configuration().isMember(follower.getKey());
-              if (removed) {
-                sendHeartbeat(leader, follower.getKey(), follower.getValue());
-              }
-              return removed;
-            });
+        .removeIf(follower -> {
+          boolean removed = !state.configuration().isMember(follower.getKey());
+          if (removed) {
+            sendHeartbeat(leader, follower.getKey(), follower.getValue());
+          }
+          return removed;
+        });
   }
 
   /** Ends a term as leader and fails its pending reads. */
@@ -79,13 +78,12 @@ final class Replication {
     if (!leader.reads.isEmpty() && mayServeReads()) {
       leader.reads.startRound(state.log.commitIndex());
     }
-    leader.followers.forEach(
-        (node, progress) -> {
-          progress.allowProbe();
-          if (!sendEntries(leader, node, progress)) {
-            sendHeartbeat(leader, node, progress);
-          }
-        });
+    leader.followers.forEach((node, progress) -> {
+      progress.allowProbe();
+      if (!sendEntries(leader, node, progress)) {
+        sendHeartbeat(leader, node, progress);
+      }
+    });
     transferIfCaughtUp(leader);
   }
 
@@ -288,10 +286,8 @@ final class Replication {
         new LogIndex(
             state
                 .quorum()
-                .agreed(
-                    node ->
-                        (node.equals(state.self) ? own : match(leader.followers.get(node)))
-                            .value()));
+                .agreed(node ->
+                    (node.equals(state.self) ? own : match(leader.followers.get(node))).value()));
     if (agreed.isAfter(state.log.commitIndex())
         && state.rules.mayCommitByCounting(state.log.termAt(agreed), state.term())) {
       leader.uncommittedBytes -= state.log.bytesBetween(state.log.commitIndex(), agreed);

@@ -61,17 +61,16 @@ final class Backlogs {
       hold(command, retry, client);
       return;
     }
-    proposer.accept(
-        answer -> {
-          if (BEHIND.equals(answer)) {
-            hold(command, retry, client);
-          } else if (answer instanceof Answer.Done && changesDelays(command)) {
-            // It has taken effect, but its client must not read counts with some of the old delays.
-            hold(command, () -> client.accept(answer), _ -> client.accept(answer));
-          } else {
-            client.accept(answer);
-          }
-        });
+    proposer.accept(answer -> {
+      if (BEHIND.equals(answer)) {
+        hold(command, retry, client);
+      } else if (answer instanceof Answer.Done && changesDelays(command)) {
+        // It has taken effect, but its client must not read counts with some of the old delays.
+        hold(command, () -> client.accept(answer), _ -> client.accept(answer));
+      } else {
+        client.accept(answer);
+      }
+    });
   }
 
   /** Holds a request until its topic has caught up. */

@@ -72,11 +72,10 @@ final class RequestRouting {
   Optional<Answer> refusal() {
     return comparison
         .divergence()
-        .map(
-            divergence ->
-                leaderElsewhere().isPresent()
-                    ? Answer.notLeader(leaderElsewhere())
-                    : Answer.failed(ErrorCode.NO_LEADER, divergence.text()));
+        .map(divergence ->
+            leaderElsewhere().isPresent()
+                ? Answer.notLeader(leaderElsewhere())
+                : Answer.failed(ErrorCode.NO_LEADER, divergence.text()));
   }
 
   private Optional<NodeId> leaderElsewhere() {

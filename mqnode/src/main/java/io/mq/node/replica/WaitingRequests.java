@@ -249,14 +249,13 @@ final class WaitingRequests {
     Map<Line, Long> filled = new LinkedHashMap<>();
     queues
         .topicsFilledBy(put, lines::containsKey)
-        .forEach(
-            (topic, count) -> {
-              Line line = lines.get(topic);
-              line.expected += count;
-              line.expectedSize = Math.max(line.expectedSize, size);
-              filled.put(line, count);
-              changed.add(topic);
-            });
+        .forEach((topic, count) -> {
+          Line line = lines.get(topic);
+          line.expected += count;
+          line.expectedSize = Math.max(line.expectedSize, size);
+          filled.put(line, count);
+          changed.add(topic);
+        });
     return filled.isEmpty()
         ? client
         : answer -> {

@@ -91,11 +91,10 @@ public record Run(SimOptions options, Optional<BrokenRule> broken) {
   /** Returns the number of lines in the trace and their hash, the same wherever the run is made. */
   public String fingerprint() {
     long[] lines = new long[2];
-    trace(
-        line -> {
-          lines[0]++;
-          lines[1] = lines[1] * 31 + line.hashCode();
-        });
+    trace(line -> {
+      lines[0]++;
+      lines[1] = lines[1] * 31 + line.hashCode();
+    });
     return lines[0] + " " + Long.toHexString(lines[1]);
   }
 

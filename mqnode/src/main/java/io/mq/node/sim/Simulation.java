@@ -184,9 +184,8 @@ public final class Simulation {
   private boolean hasIntactDisks() {
     return sim.hasConverged()
         && sim.nodes.stream()
-            .filter(
-                node ->
-                    sim.leader().orElseThrow().replica().core().configuration().isMember(node.id()))
+            .filter(node ->
+                sim.leader().orElseThrow().replica().core().configuration().isMember(node.id()))
             .allMatch(node -> node.isUnusable() || DiskDamage.isIntact(node));
   }
 

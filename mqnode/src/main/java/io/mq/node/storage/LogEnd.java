@@ -66,10 +66,8 @@ public final class LogEnd implements Restorable, Closeable {
     }
     return SmallFile.read(disk, FILE, LOG_END)
         .filter(in -> in.remaining() == PAYLOAD_BYTES)
-        .map(
-            in ->
-                new Position(
-                    in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.get() == 1));
+        .map(in ->
+            new Position(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.get() == 1));
   }
 
   /**

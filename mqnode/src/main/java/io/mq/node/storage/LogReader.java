@@ -259,12 +259,11 @@ public final class LogReader {
       return Optional.of(Damage.cutShort(name, bytes.limit()));
     }
     return end.filter(known -> known.segment() == number && known.batch() > tail.lastBatch())
-        .map(
-            known ->
-                new Damage(
-                    name,
-                    tail.end(),
-                    "the log ends before batch " + known.batch() + ", which was durable"));
+        .map(known ->
+            new Damage(
+                name,
+                tail.end(),
+                "the log ends before batch " + known.batch() + ", which was durable"));
   }
 
   private SegmentScanner.Tail readSegment(long number, long lastBatch, long proven, boolean isLast)
@@ -327,11 +326,10 @@ public final class LogReader {
       listener.record(name, offset, record);
       contents
           .record(record)
-          .ifPresent(
-              what -> {
-                damage(offset, what);
-                contents.record(record);
-              });
+          .ifPresent(what -> {
+            damage(offset, what);
+            contents.record(record);
+          });
     }
 
     @Override

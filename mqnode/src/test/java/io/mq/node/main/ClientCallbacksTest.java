@@ -238,11 +238,10 @@ final class ClientCallbacksTest {
   @Test
   void a_callback_that_throws_or_interrupts_itself_harms_no_other_put() {
     CompletableFuture<Object> thrown =
-        inCallback(
-            () -> {
-              Thread.currentThread().interrupt();
-              throw new AssertionError("planted");
-            });
+        inCallback(() -> {
+          Thread.currentThread().interrupt();
+          throw new AssertionError("planted");
+        });
     CompletableFuture<Boolean> isInterrupted =
         session.putAsync(topic, "1").thenApply(_ -> Thread.currentThread().isInterrupted());
 
@@ -275,11 +274,10 @@ final class ClientCallbacksTest {
     String empty = newTopic(Map.of());
     CompletableFuture<Void> started = new CompletableFuture<>();
     CompletableFuture<String> leased =
-        inCallback(
-            () -> {
-              started.complete(null);
-              return done(session.lease(empty, 1, 60_000, 600_000)).getFirst().text();
-            });
+        inCallback(() -> {
+          started.complete(null);
+          return done(session.lease(empty, 1, 60_000, 600_000)).getFirst().text();
+        });
     started.join();
 
     session.setDeadlineMillis(SHORT_MILLIS);

@@ -84,10 +84,9 @@ final class ClusterWithUsers implements AutoCloseable {
     Files.writeString(
         file,
         users.entrySet().stream()
-            .map(
-                user ->
-                    "{name: %s, secret: %s, %s}"
-                        .formatted(user.getKey(), secret(user.getKey()), user.getValue()))
+            .map(user ->
+                "{name: %s, secret: %s, %s}"
+                    .formatted(user.getKey(), secret(user.getKey()), user.getValue()))
             .collect(Collectors.joining(", ", "users: [", "]")));
   }
 

@@ -186,12 +186,11 @@ final class ConsumerLoopTest {
         numbers(50).stream().map(_ -> client.consume("t", LONG, this::block)).toList();
 
     waitFor("few threads")
-        .until(
-            () ->
-                Thread.getAllStackTraces().keySet().stream()
-                        .filter(thread -> thread.getName().matches("mq-(sender|handler).*"))
-                        .count()
-                    < 10);
+        .until(() ->
+            Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().matches("mq-(sender|handler).*"))
+                    .count()
+                < 10);
     idle.forEach(MqConsumer::close);
 
     done(session.put("t", "m"));

@@ -163,10 +163,9 @@ public final class CrashedNode implements AutoCloseable {
   private List<Body> lead() throws InterruptedException {
     data.opened()
         .lost()
-        .ifPresent(
-            damage -> {
-              throw new IllegalStateException("under repair: " + damage);
-            });
+        .ifPresent(damage -> {
+          throw new IllegalStateException("under repair: " + damage);
+        });
     await(loop.found());
     await(loop.startElection());
     whenLeading(() -> loop.execute(new Command.CreateTopic(TOPIC), AnswerMemory.UNLIMITED));

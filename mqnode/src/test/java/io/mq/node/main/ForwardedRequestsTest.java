@@ -305,13 +305,12 @@ final class ForwardedRequestsTest {
     ClientSettings settings =
         ClientSettings.DEFAULT
             .withDeadlineMillis(60_000)
-            .withDialer(
-                (host, port) -> {
-                  if (port != only.port()) {
-                    throw new ConnectException("a firewall");
-                  }
-                  return new InetSocketAddress(host, port);
-                });
+            .withDialer((host, port) -> {
+              if (port != only.port()) {
+                throw new ConnectException("a firewall");
+              }
+              return new InetSocketAddress(host, port);
+            });
     try (MqClient client = new MqClient(List.of(only.clientUrl()), settings)) {
       assertEquals(new Outcome.Done<>(true), client.session().put("t" + topics, "a"));
     }

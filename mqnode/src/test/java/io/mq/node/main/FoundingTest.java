@@ -85,9 +85,8 @@ final class FoundingTest {
     Path copy = Files.createDirectory(folder.resolve("copy"));
     copyFiles(cluster.data(follower), copy);
     put("second");
-    cluster.awaitLeader(
-        leader ->
-            leader.followers().stream().allMatch(it -> it.matchIndex() == leader.lastIndex()));
+    cluster.awaitLeader(leader ->
+        leader.followers().stream().allMatch(it -> it.matchIndex() == leader.lastIndex()));
     cluster.stop(follower);
     Path right = unmount(follower, "right");
     Files.move(copy, cluster.data(follower));
@@ -257,20 +256,19 @@ final class FoundingTest {
    */
   private void awaitOneFounding() {
     waitFor("one founding")
-        .untilAsserted(
-            () -> {
-              AdminState first = cluster.state(cluster.running().getFirst());
-              assertNotNull(first.founding().orElseThrow().id());
-              for (int node : cluster.running()) {
-                AdminState state = cluster.state(node);
-                assertTrue(state.founding().orElseThrow().joined(), cluster.log::toString);
-                assertEquals(first.founding(), state.founding());
-                assertEquals(first.lastIndex(), state.appliedIndex());
-                assertEquals(
-                    cluster.running().size() - 1,
-                    state.links().stream().filter(AdminState.Link::outgoing).count());
-              }
-            });
+        .untilAsserted(() -> {
+          AdminState first = cluster.state(cluster.running().getFirst());
+          assertNotNull(first.founding().orElseThrow().id());
+          for (int node : cluster.running()) {
+            AdminState state = cluster.state(node);
+            assertTrue(state.founding().orElseThrow().joined(), cluster.log::toString);
+            assertEquals(first.founding(), state.founding());
+            assertEquals(first.lastIndex(), state.appliedIndex());
+            assertEquals(
+                cluster.running().size() - 1,
+                state.links().stream().filter(AdminState.Link::outgoing).count());
+          }
+        });
   }
 
   private String awaitRefusal(int node) throws Exception {

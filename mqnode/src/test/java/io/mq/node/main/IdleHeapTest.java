@@ -39,11 +39,10 @@ class IdleHeapTest {
       }
 
       waitFor("a growing heap")
-          .until(
-              () -> {
-                System.gc();
-                return freeRatios().equals(growing);
-              });
+          .until(() -> {
+            System.gc();
+            return freeRatios().equals(growing);
+          });
       heap.observe(LOAD, 500 << 20);
       assertEquals(growing, freeRatios());
       heap.observe(LOAD, 500 << 20);

@@ -45,14 +45,13 @@ class InspectCommandTest {
     Identity identity = new Identity("blue", new NodeId(2));
     List<Entry> entries =
         LongStream.rangeClosed(1, 9)
-            .mapToObj(
-                index ->
-                    Entry.of(
-                        new LogIndex(index),
-                        new Term(3),
-                        Entry.Kind.COMMAND,
-                        index,
-                        ByteBuffer.wrap(("payload-" + index).getBytes(StandardCharsets.UTF_8))))
+            .mapToObj(index ->
+                Entry.of(
+                    new LogIndex(index),
+                    new Term(3),
+                    Entry.Kind.COMMAND,
+                    index,
+                    ByteBuffer.wrap(("payload-" + index).getBytes(StandardCharsets.UTF_8))))
             .toList();
     HardState voted = new HardState(new Term(3), Optional.of(new NodeId(1)));
     try (FileDisk disk = FileDisk.open(directory)) {

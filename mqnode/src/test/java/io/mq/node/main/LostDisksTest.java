@@ -255,10 +255,9 @@ final class LostDisksTest {
     waitFor(what)
         .pollInterval(Duration.ofMillis(200))
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(
-            () -> {
-              nodes.supervise();
-              return condition.call();
-            });
+        .until(() -> {
+          nodes.supervise();
+          return condition.call();
+        });
   }
 }

@@ -292,11 +292,10 @@ final class NodeMutants {
     @Override
     public CompletableFuture<Answer> execute(Command command) {
       return port.execute(command, AnswerMemory.UNLIMITED)
-          .thenApply(
-              answer ->
-                  answer instanceof Answer.Failed && innermost(command) instanceof Get
-                      ? new Answer.Done(new Result.Refused(Refusal.QUEUE_EMPTY))
-                      : answer);
+          .thenApply(answer ->
+              answer instanceof Answer.Failed && innermost(command) instanceof Get
+                  ? new Answer.Done(new Result.Refused(Refusal.QUEUE_EMPTY))
+                  : answer);
     }
   }
 
@@ -311,13 +310,12 @@ final class NodeMutants {
     @Override
     public CompletableFuture<Answer> execute(Command command) {
       return port.execute(command, AnswerMemory.UNLIMITED)
-          .thenApply(
-              answer ->
-                  answer instanceof Answer.Done(Result.Refused(Refusal reason), _)
-                          && reason == Refusal.QUEUE_EMPTY
-                          && count.incrementAndGet() % 10 == 0
-                      ? message(Body.of("ghost-" + count + "-" + System.nanoTime()))
-                      : answer);
+          .thenApply(answer ->
+              answer instanceof Answer.Done(Result.Refused(Refusal reason), _)
+                      && reason == Refusal.QUEUE_EMPTY
+                      && count.incrementAndGet() % 10 == 0
+                  ? message(Body.of("ghost-" + count + "-" + System.nanoTime()))
+                  : answer);
     }
   }
 

@@ -175,14 +175,10 @@ final class RightsMatrixTest {
     String send = "Action=SendMessage&MessageBody=m&QueueUrl=app-q";
     Map<String, String> form = Map.of("Content-Type", "application/x-www-form-urlencoded");
     Map.of("/", "/", "/000000000000/{queue}", URL, "/*", "/123456789012/app-q")
-        .forEach(
-            (route, path) -> {
-              row("POST " + route, Allowed.PRODUCE, _ -> new Call("POST", path, send, form));
-              row(
-                  "GET " + route,
-                  Allowed.PRODUCE,
-                  _ -> new Call("GET", path + "?" + send, "", form));
-            });
+        .forEach((route, path) -> {
+          row("POST " + route, Allowed.PRODUCE, _ -> new Call("POST", path, send, form));
+          row("GET " + route, Allowed.PRODUCE, _ -> new Call("GET", path + "?" + send, "", form));
+        });
   }
 
   private static void operation(String name, Allowed allowed, Object... parameters) {

@@ -220,22 +220,21 @@ final class SharedRequestsTest {
   @Test
   void asynchronous_puts_keep_their_order_through_refusals_and_lost_answers() throws Exception {
     AtomicInteger commands = new AtomicInteger();
-    start(
-        port ->
-            new NodeMutants.Wrapped(port) {
-              @Override
-              public CompletableFuture<Answer> execute(Command command) {
-                return switch (command.bare() instanceof Command.Put
-                    ? commands.incrementAndGet() % 3
-                    : 0) {
-                  case 1 -> CompletableFuture.completedFuture(Answer.failed(ErrorCode.BUSY));
-                  case 2 ->
-                      port.execute(command, AnswerMemory.UNLIMITED)
-                          .thenApply(_ -> Answer.failed(ErrorCode.OUTCOME_UNKNOWN));
-                  default -> port.execute(command, AnswerMemory.UNLIMITED);
-                };
-              }
-            });
+    start(port ->
+        new NodeMutants.Wrapped(port) {
+          @Override
+          public CompletableFuture<Answer> execute(Command command) {
+            return switch (command.bare() instanceof Command.Put
+                ? commands.incrementAndGet() % 3
+                : 0) {
+              case 1 -> CompletableFuture.completedFuture(Answer.failed(ErrorCode.BUSY));
+              case 2 ->
+                  port.execute(command, AnswerMemory.UNLIMITED)
+                      .thenApply(_ -> Answer.failed(ErrorCode.OUTCOME_UNKNOWN));
+              default -> port.execute(command, AnswerMemory.UNLIMITED);
+            };
+          }
+        });
     List<CompletableFuture<Outcome<Boolean>>> puts = new ArrayList<>();
 
     try (MqClient producer = connect()) {
@@ -296,17 +295,16 @@ final class SharedRequestsTest {
   @Test
   void puts_that_cannot_travel_together_slow_their_caller_down_early() throws Exception {
     AtomicInteger arrived = new AtomicInteger();
-    start(
-        port ->
-            new NodeMutants.Wrapped(port) {
-              @Override
-              public CompletableFuture<Answer> execute(Command command) {
-                if (command.bare() instanceof Command.Put) {
-                  arrived.incrementAndGet();
-                }
-                return port.execute(command, AnswerMemory.UNLIMITED);
-              }
-            });
+    start(port ->
+        new NodeMutants.Wrapped(port) {
+          @Override
+          public CompletableFuture<Answer> execute(Command command) {
+            if (command.bare() instanceof Command.Put) {
+              arrived.incrementAndGet();
+            }
+            return port.execute(command, AnswerMemory.UNLIMITED);
+          }
+        });
     done(session.createTopic("u"));
 
     for (int i = 0; i < 200; i++) {

@@ -25,10 +25,9 @@ final class Supervisor implements AutoCloseable {
     Files.writeString(
         folder.resolve("config.json"),
         addresses.stream()
-            .map(
-                at ->
-                    "{\"ip\":\"127.0.0.1\",\"port\":%d,\"internal_port\":%d}"
-                        .formatted(at.port(), at.internalPort()))
+            .map(at ->
+                "{\"ip\":\"127.0.0.1\",\"port\":%d,\"internal_port\":%d}"
+                    .formatted(at.port(), at.internalPort()))
             .collect(Collectors.joining(",", "{\"cluster_id\":\"c\",\"addresses\":[", "]}")));
   }
 

@@ -296,10 +296,9 @@ class TlsClusterTest {
   private void awaitLinks() {
     for (int number : cluster.running()) {
       waitFor("all links")
-          .until(
-              () ->
-                  cluster.state(number).links().stream()
-                      .allMatch(link -> link.incoming() && link.outgoing()));
+          .until(() ->
+              cluster.state(number).links().stream()
+                  .allMatch(link -> link.incoming() && link.outgoing()));
     }
   }
 

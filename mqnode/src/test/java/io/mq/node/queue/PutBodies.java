@@ -36,14 +36,13 @@ final class PutBodies implements BodyRef.Reader<RuntimeException> {
     return result instanceof Result.References(List<Result.Reference> messages)
         ? new Result.Messages(
             messages.stream()
-                .map(
-                    message ->
-                        new Delivered(
-                            message.receipt(),
-                            read(message.body()),
-                            message.deadLetter(),
-                            MessageTimes.NONE,
-                            message.ahead()))
+                .map(message ->
+                    new Delivered(
+                        message.receipt(),
+                        read(message.body()),
+                        message.deadLetter(),
+                        MessageTimes.NONE,
+                        message.ahead()))
                 .toList())
         : result;
   }

@@ -103,14 +103,13 @@ class QueueMemoryTest {
         kind(
             "settings",
             q ->
-                times(
-                    i ->
-                        q.create(
-                            "t" + i,
-                            "source=" + LONG_NAME + i,
-                            "maxMessages=1",
-                            "maxDeliveries=1",
-                            "deadLetterTopic=" + LONG_NAME))),
+                times(i ->
+                    q.create(
+                        "t" + i,
+                        "source=" + LONG_NAME + i,
+                        "maxMessages=1",
+                        "maxDeliveries=1",
+                        "deadLetterTopic=" + LONG_NAME))),
         kind(
             "tags",
             q ->

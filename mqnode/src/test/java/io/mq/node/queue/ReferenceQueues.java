@@ -114,16 +114,15 @@ final class ReferenceQueues {
           throw new IllegalStateException("not compared");
       case Query.Peek(String name, int max, long after) ->
           find(name)
-              .map(
-                  topic ->
-                      messagesOrEmpty(
-                          topic.entries.stream()
-                              .filter(entry -> entry.isReadyAt(now))
-                              .filter(entry -> !topic.isExpiredAt(entry, now))
-                              .filter(entry -> entry.id > after)
-                              .limit(max)
-                              .map(entry -> entry.delivered(entry.attempts))
-                              .toList()))
+              .map(topic ->
+                  messagesOrEmpty(
+                      topic.entries.stream()
+                          .filter(entry -> entry.isReadyAt(now))
+                          .filter(entry -> !topic.isExpiredAt(entry, now))
+                          .filter(entry -> entry.id > after)
+                          .limit(max)
+                          .map(entry -> entry.delivered(entry.attempts))
+                          .toList()))
               .orElse(refused(Refusal.TOPIC_UNKNOWN));
     };
   }
@@ -400,13 +399,12 @@ final class ReferenceQueues {
               .settings
               .deadLetters()
               .filter(rule -> next.attempts >= rule.afterDeliveries())
-              .filter(
-                  rule ->
-                      move(
-                          topic,
-                          next,
-                          rule.topic(),
-                          Optional.of(new DeadLetter(topic.name, next.id, next.attempts))))
+              .filter(rule ->
+                  move(
+                      topic,
+                      next,
+                      rule.topic(),
+                      Optional.of(new DeadLetter(topic.name, next.id, next.attempts))))
               .isPresent();
       if (moves) {
         continue;
@@ -432,14 +430,13 @@ final class ReferenceQueues {
   private boolean move(
       ReferenceTopic from, Entry entry, String target, Optional<DeadLetter> deadLetter) {
     Optional<ReferenceTopic> to = find(target).filter(topic -> topic != from);
-    to.ifPresent(
-        topic -> {
-          topic.pass(now);
-          topic.entries.add(new Entry(topic.nextId, entry.stored, entry.group, now, deadLetter));
-          topic.nextId++;
-          topic.dropOldest();
-          from.entries.remove(entry);
-        });
+    to.ifPresent(topic -> {
+      topic.pass(now);
+      topic.entries.add(new Entry(topic.nextId, entry.stored, entry.group, now, deadLetter));
+      topic.nextId++;
+      topic.dropOldest();
+      from.entries.remove(entry);
+    });
     return to.isPresent();
   }
 

@@ -48,16 +48,13 @@ public class WorkTest {
                 ClassFile.of()
                     .transformClass(
                         ClassFile.of().parse(in.readAllBytes()),
-                        ClassTransform.transformingMethodBodies(
-                            (code, element) -> {
-                              if (element instanceof ReturnInstruction) {
-                                code.invokestatic(
-                                    ClassDesc.of(Calls.class.getName()),
-                                    "add",
-                                    ConstantDescs.MTD_void);
-                              }
-                              code.with(element);
-                            }));
+                        ClassTransform.transformingMethodBodies((code, element) -> {
+                          if (element instanceof ReturnInstruction) {
+                            code.invokestatic(
+                                ClassDesc.of(Calls.class.getName()), "add", ConstantDescs.MTD_void);
+                          }
+                          code.with(element);
+                        }));
             return defineClass(name, bytes, 0, bytes.length);
           } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
@@ -98,12 +95,11 @@ public class WorkTest {
           work.add(
               Map.entry(
                   command.describe(),
-                  Calls.of(
-                      () ->
-                          List.of(
-                              queues.state().preview(command, 0),
-                              queues.state().maxGrowthBytes(command, _ -> List.of()),
-                              queues.apply(command)))));
+                  Calls.of(() ->
+                      List.of(
+                          queues.state().preview(command, 0),
+                          queues.state().maxGrowthBytes(command, _ -> List.of()),
+                          queues.apply(command)))));
         }
       }
       return work;

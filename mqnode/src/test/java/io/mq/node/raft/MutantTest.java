@@ -16,13 +16,12 @@ class MutantTest {
   @TestFactory
   Stream<DynamicTest> a_core_that() {
     return Cases.of(List.copyOf(Mutants.ALL.entrySet())).stream()
-        .map(
-            mutant ->
-                DynamicTest.dynamicTest(
-                    mutant.getKey(),
-                    () ->
-                        assertTrue(
-                            MutantHunt.caughtBy(mutant.getValue()).isPresent(),
-                            "neither a transcript nor a schedule")));
+        .map(mutant ->
+            DynamicTest.dynamicTest(
+                mutant.getKey(),
+                () ->
+                    assertTrue(
+                        MutantHunt.caughtBy(mutant.getValue()).isPresent(),
+                        "neither a transcript nor a schedule")));
   }
 }

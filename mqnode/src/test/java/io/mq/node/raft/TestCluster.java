@@ -51,9 +51,8 @@ final class TestCluster {
       Rules rules,
       Listener listener) {
     this.listener = listener;
-    disks.forEach(
-        (id, disk) ->
-            nodes.put(id, new TestNode(id, settings, disk, random.apply(id), rules, this)));
+    disks.forEach((id, disk) ->
+        nodes.put(id, new TestNode(id, settings, disk, random.apply(id), rules, this)));
     nodes.values().forEach(TestNode::start);
   }
 

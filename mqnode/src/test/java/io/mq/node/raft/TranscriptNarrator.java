@@ -26,9 +26,8 @@ final class TranscriptNarrator implements TestCluster.Listener {
 
   List<String> take() {
     SortedMap<LogIndex, List<String>> byCommit = new TreeMap<>();
-    commits.forEach(
-        (node, commit) ->
-            byCommit.computeIfAbsent(commit, _ -> new ArrayList<>()).add(node.toString()));
+    commits.forEach((node, commit) ->
+        byCommit.computeIfAbsent(commit, _ -> new ArrayList<>()).add(node.toString()));
     byCommit.forEach((commit, nodes) -> say(String.join(" ", nodes) + " commit " + commit));
     commits.clear();
     List<String> all = lines.isEmpty() ? List.of("ok") : List.copyOf(lines);

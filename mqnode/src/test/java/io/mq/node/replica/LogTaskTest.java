@@ -57,14 +57,9 @@ class LogTaskTest {
   private static LogTask append(long sequence, long first, long last) {
     List<Entry> entries =
         LongStream.rangeClosed(first, last)
-            .mapToObj(
-                index ->
-                    Entry.of(
-                        new LogIndex(index),
-                        new Term(2),
-                        Entry.Kind.NO_OP,
-                        0,
-                        ByteBuffer.allocate(0)))
+            .mapToObj(index ->
+                Entry.of(
+                    new LogIndex(index), new Term(2), Entry.Kind.NO_OP, 0, ByteBuffer.allocate(0)))
             .toList();
     return new LogTask.Append(new Output.Write(sequence, Optional.empty(), entries));
   }

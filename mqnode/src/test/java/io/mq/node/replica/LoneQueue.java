@@ -80,14 +80,13 @@ public final class LoneQueue {
     Optional<Result> unchanged = queues.preview(command, millis.getAsLong());
     if (unchanged.isPresent()) {
       // As a read does, it waits for the commands before it.
-      commit.execute(
-          () -> {
-            queues
-                .preview(command, millis.getAsLong())
-                .ifPresentOrElse(
-                    result -> client.accept(new Answer.Done(result)),
-                    () -> propose(command, memory, client));
-          });
+      commit.execute(() -> {
+        queues
+            .preview(command, millis.getAsLong())
+            .ifPresentOrElse(
+                result -> client.accept(new Answer.Done(result)),
+                () -> propose(command, memory, client));
+      });
     } else {
       propose(command, memory, client);
     }
@@ -98,11 +97,10 @@ public final class LoneQueue {
       throw new AssertionError("memory is unlimited");
     }
     Consumer<Answer> answer = waiting.proposed(command, queues, client);
-    commit.execute(
-        () -> {
-          answer.accept(new Answer.Done(apply(command)));
-          tick();
-        });
+    commit.execute(() -> {
+      answer.accept(new Answer.Done(apply(command)));
+      tick();
+    });
   }
 
   public void tick() {

@@ -149,17 +149,16 @@ class MemberRulesTest {
     List<FollowerStatus> followers =
         members.stream()
             .filter(node -> node.number() != 1)
-            .map(
-                node ->
-                    new FollowerStatus(
-                        node,
-                        empty.contains(node) ? LogIndex.ZERO : ten,
-                        ten.next(),
-                        "replicate",
-                        0,
-                        !silent.contains(node),
-                        0,
-                        false))
+            .map(node ->
+                new FollowerStatus(
+                    node,
+                    empty.contains(node) ? LogIndex.ZERO : ten,
+                    ten.next(),
+                    "replicate",
+                    0,
+                    !silent.contains(node),
+                    0,
+                    false))
             .toList();
     NodeId self = new NodeId(1);
     Term term = new Term(3);

@@ -49,11 +49,10 @@ class WaitingRequestsTest {
 
   private void propose(Command command, AnswerMemory room, Consumer<Answer> client) {
     Consumer<Answer> proposer = waiting.proposed(command, queues, client);
-    log.add(
-        () -> {
-          Result result = apply(command);
-          proposer.accept(new Answer.Done(result));
-        });
+    log.add(() -> {
+      Result result = apply(command);
+      proposer.accept(new Answer.Done(result));
+    });
   }
 
   private void propose(Command command) {

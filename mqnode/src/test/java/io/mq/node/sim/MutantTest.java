@@ -79,9 +79,8 @@ class MutantTest {
         runs.parallelStream()
             .map(options -> Simulation.run(options, new WholeLog()))
             .filter(result -> !result.isClean())
-            .map(
-                result ->
-                    result.options().describe() + ": " + result.violation().get().getMessage())
+            .map(result ->
+                result.options().describe() + ": " + result.violation().get().getMessage())
             .toList();
 
     assertEquals(List.of(), noticed);

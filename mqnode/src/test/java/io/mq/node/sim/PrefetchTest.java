@@ -48,11 +48,10 @@ class PrefetchTest {
   void a_return_that_counts_as_an_attempt_is_noticed() {
     assertEquals(
         "attempts count all leases that were not returned",
-        firstViolation(
-            command ->
-                command instanceof Command.Return back
-                    ? new Extend(back.topic(), back.receipts(), 1)
-                    : command));
+        firstViolation(command ->
+            command instanceof Command.Return back
+                ? new Extend(back.topic(), back.receipts(), 1)
+                : command));
   }
 
   @Test
@@ -73,11 +72,10 @@ class PrefetchTest {
   void a_return_that_removes_the_message_is_noticed() {
     assertEquals(
         "no prefetched message is lost",
-        firstViolation(
-            command ->
-                command instanceof Command.Return back
-                    ? new Command.Acknowledge(back.topic(), back.receipts())
-                    : command));
+        firstViolation(command ->
+            command instanceof Command.Return back
+                ? new Command.Acknowledge(back.topic(), back.receipts())
+                : command));
   }
 
   private static UnaryOperator<TopicCommand> mistaking(Handling sent, Handling applied) {

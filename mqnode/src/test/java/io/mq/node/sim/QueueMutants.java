@@ -135,16 +135,14 @@ final class QueueMutants {
         name,
         lesson,
         () ->
-            new Changed(
-                command -> {
-                  if (!(command
-                      instanceof Command.CreateTopic(String topic, TopicSettings asked))) {
-                    return command;
-                  }
-                  SortedMap<String, String> texts = asked.toTexts();
-                  change.accept(texts);
-                  return new Command.CreateTopic(topic, TopicSettings.ofTexts(texts));
-                }));
+            new Changed(command -> {
+              if (!(command instanceof Command.CreateTopic(String topic, TopicSettings asked))) {
+                return command;
+              }
+              SortedMap<String, String> texts = asked.toTexts();
+              change.accept(texts);
+              return new Command.CreateTopic(topic, TopicSettings.ofTexts(texts));
+            }));
   }
 
   private static List<Mutant> inSessions() {
@@ -386,12 +384,10 @@ final class QueueMutants {
 
   private static final class CopiesDuplicates extends Changed {
     CopiesDuplicates() {
-      super(
-          command ->
-              command instanceof Command.CreateTopic(String topic, _)
-                      && topic.equals(JobWork.COPIES)
-                  ? new Command.CreateTopic(topic)
-                  : command);
+      super(command ->
+          command instanceof Command.CreateTopic(String topic, _) && topic.equals(JobWork.COPIES)
+              ? new Command.CreateTopic(topic)
+              : command);
     }
 
     @Override

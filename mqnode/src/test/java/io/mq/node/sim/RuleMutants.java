@@ -61,12 +61,11 @@ final class RuleMutants {
   /** Every broken rule that seeds are to find. */
   static List<Mutant> all() {
     List<Mutant> all = new ArrayList<>();
-    Mutants.ALL.forEach(
-        (key, rules) -> {
-          if (!SCRIPTED.containsKey(name(key))) {
-            all.add(new Mutant(name(key), lesson(key), profile(name(key)), with(() -> rules)));
-          }
-        });
+    Mutants.ALL.forEach((key, rules) -> {
+      if (!SCRIPTED.containsKey(name(key))) {
+        all.add(new Mutant(name(key), lesson(key), profile(name(key)), with(() -> rules)));
+      }
+    });
     all.add(
         new Mutant(
             "refuses votes for a leader that it heard once",

@@ -208,10 +208,9 @@ class SampledStatesTest {
     List<Map<Dialect, RaftChecker>> runs =
         Stream.of(Profile.DEFAULT, Profile.NETWORK, Profile.CRASH, Profile.DISK, Profile.CHURN)
             .parallel()
-            .flatMap(
-                profile ->
-                    LongStream.rangeClosed(1, Cases.of(20))
-                        .mapToObj(seed -> sampled(seed, profile, Assembly.SOUND).checkers))
+            .flatMap(profile ->
+                LongStream.rangeClosed(1, Cases.of(20))
+                    .mapToObj(seed -> sampled(seed, profile, Assembly.SOUND).checkers))
             .toList();
 
     for (Dialect dialect : Dialect.values()) {

@@ -54,18 +54,16 @@ class SimulationTest {
     Counters counters = new Counters();
     LongStream.rangeClosed(1, seeds)
         .parallel()
-        .mapToObj(
-            seed ->
-                Simulation.run(SimOptions.draw(seed, profile, 0, duration(seed)), Assembly.SOUND))
-        .forEach(
-            result -> {
-              if (!result.isClean()) {
-                fail(result.options().describe() + ": " + result.violation().get().getMessage());
-              }
-              synchronized (counters) {
-                counters.add(result.counters());
-              }
-            });
+        .mapToObj(seed ->
+            Simulation.run(SimOptions.draw(seed, profile, 0, duration(seed)), Assembly.SOUND))
+        .forEach(result -> {
+          if (!result.isClean()) {
+            fail(result.options().describe() + ": " + result.violation().get().getMessage());
+          }
+          synchronized (counters) {
+            counters.add(result.counters());
+          }
+        });
     return counters;
   }
 

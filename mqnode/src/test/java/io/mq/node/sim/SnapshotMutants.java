@@ -177,15 +177,14 @@ final class SnapshotMutants {
 
   private static final class NoSessions extends Takes {
     NoSessions() {
-      super(
-          () ->
-              (port, point, state, entries) -> {
-                QueueState copy = copyOf(state);
-                for (long session = 1; session <= point.index().value(); session++) {
-                  copy.apply(new Command.CloseSession(session), 1, 0);
-                }
-                port.take(point, copy.freeze(), entries);
-              });
+      super(() ->
+          (port, point, state, entries) -> {
+            QueueState copy = copyOf(state);
+            for (long session = 1; session <= point.index().value(); session++) {
+              copy.apply(new Command.CloseSession(session), 1, 0);
+            }
+            port.take(point, copy.freeze(), entries);
+          });
     }
 
     static QueueState copyOf(FrozenState state) {
@@ -201,62 +200,56 @@ final class SnapshotMutants {
 
   private static final class NoEmptyTopics extends Takes {
     NoEmptyTopics() {
-      super(
-          () ->
-              (port, point, state, entries) -> {
-                QueueState copy = NoSessions.copyOf(state);
-                if (copy.query(new Query.ListTopics(), 0) instanceof Result.Topics all) {
-                  for (Result.TopicInfo topic : all.topics()) {
-                    if (topic.ready() + topic.leased() == 0) {
-                      copy.apply(new Command.DeleteTopic(topic.topic()), 1, 0);
-                    }
-                  }
+      super(() ->
+          (port, point, state, entries) -> {
+            QueueState copy = NoSessions.copyOf(state);
+            if (copy.query(new Query.ListTopics(), 0) instanceof Result.Topics all) {
+              for (Result.TopicInfo topic : all.topics()) {
+                if (topic.ready() + topic.leased() == 0) {
+                  copy.apply(new Command.DeleteTopic(topic.topic()), 1, 0);
                 }
-                port.take(point, copy.freeze(), entries);
-              });
+              }
+            }
+            port.take(point, copy.freeze(), entries);
+          });
     }
   }
 
   private static final class NoLeases extends Takes {
     NoLeases() {
-      super(
-          () ->
-              (port, point, state, entries) -> {
-                QueueState copy = NoSessions.copyOf(state);
-                copy.apply(
-                    new Command.Return(LeaseClient.TOPIC, List.of()),
-                    1,
-                    point.timeMillis() + 86_400);
-                port.take(point, copy.freeze(), entries);
-              });
+      super(() ->
+          (port, point, state, entries) -> {
+            QueueState copy = NoSessions.copyOf(state);
+            copy.apply(
+                new Command.Return(LeaseClient.TOPIC, List.of()), 1, point.timeMillis() + 86_400);
+            port.take(point, copy.freeze(), entries);
+          });
     }
   }
 
   private static final class NoTime extends Takes {
     NoTime() {
-      super(
-          () ->
-              (port, point, state, entries) ->
-                  port.take(
-                      new SnapshotPoint(point.index(), point.term(), 0, point.configuration()),
-                      state,
-                      entries));
+      super(() ->
+          (port, point, state, entries) ->
+              port.take(
+                  new SnapshotPoint(point.index(), point.term(), 0, point.configuration()),
+                  state,
+                  entries));
     }
   }
 
   private static final class OtherMembers extends Takes {
     OtherMembers() {
-      super(
-          () ->
-              (port, point, state, entries) ->
-                  port.take(
-                      new SnapshotPoint(
-                          point.index(),
-                          point.term(),
-                          point.timeMillis(),
-                          Configuration.of(List.of(new NodeId(1)))),
-                      state,
-                      entries));
+      super(() ->
+          (port, point, state, entries) ->
+              port.take(
+                  new SnapshotPoint(
+                      point.index(),
+                      point.term(),
+                      point.timeMillis(),
+                      Configuration.of(List.of(new NodeId(1)))),
+                  state,
+                  entries));
     }
   }
 
@@ -425,10 +418,9 @@ final class SnapshotMutants {
 
   private static final class KeepsHalf extends Takes {
     KeepsHalf() {
-      super(
-          () ->
-              (port, point, state, entries) ->
-                  port.take(point, state, entries.subList(entries.size() / 2, entries.size())));
+      super(() ->
+          (port, point, state, entries) ->
+              port.take(point, state, entries.subList(entries.size() / 2, entries.size())));
     }
   }
 

@@ -151,11 +151,10 @@ final class ClientRun implements SimulatedConsumer.Handler {
           time.after(
               random.nextLong(1 + 2 * scenario.handlerNanos() + scenario.roundTrip()),
               () ->
-                  trouble(
-                      () -> {
-                        crash(consumers.get(place));
-                        time.after(29 * SECOND, () -> kill(place, times - 1));
-                      }));
+                  trouble(() -> {
+                    crash(consumers.get(place));
+                    time.after(29 * SECOND, () -> kill(place, times - 1));
+                  }));
         };
   }
 

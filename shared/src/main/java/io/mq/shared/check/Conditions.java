@@ -54,18 +54,17 @@ final class Conditions {
     return users.stream()
         .filter(user -> user.returnIndex() < first.callIndex())
         .findFirst()
-        .map(
-            user ->
-                new Violation(
-                    Kind.TOPIC_BEFORE_CREATION,
+        .map(user ->
+            new Violation(
+                Kind.TOPIC_BEFORE_CREATION,
+                history.topic,
+                Sentence.of(
+                    "a %s %s succeeded %s, before the call that created the topic %s.",
+                    user.kind() == Operation.Kind.ENQUEUE ? "put to" : "get from",
                     history.topic,
-                    Sentence.of(
-                        "a %s %s succeeded %s, before the call that created the topic %s.",
-                        user.kind() == Operation.Kind.ENQUEUE ? "put to" : "get from",
-                        history.topic,
-                        at(user.returnNanos()),
-                        at(first.callNanos())),
-                    List.of(user, first)));
+                    at(user.returnNanos()),
+                    at(first.callNanos())),
+                List.of(user, first)));
   }
 
   /** Condition 1, first half: a get returned a value that was never put. */

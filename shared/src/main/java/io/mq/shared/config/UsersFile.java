@@ -306,12 +306,11 @@ public final class UsersFile {
     user.secret().ifPresent(secret -> fields.put(SECRET, secret));
     user.previousSecret().ifPresent(secret -> fields.put(PREVIOUS_SECRET, secret));
     user.topics()
-        .forEach(
-            (right, topics) -> {
-              if (!topics.isEmpty()) {
-                fields.put(right.word(), topics.stream().map(spelling).toList());
-              }
-            });
+        .forEach((right, topics) -> {
+          if (!topics.isEmpty()) {
+            fields.put(right.word(), topics.stream().map(spelling).toList());
+          }
+        });
     return fields;
   }
 }

@@ -67,9 +67,8 @@ public final class FaultJson {
     for (String name : nonEmpty(PEERS, names)) {
       peers.add(
           NodeId.parseHost(name)
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException("peers must be nodes such as n2; got " + name)));
+              .orElseThrow(() ->
+                  new IllegalArgumentException("peers must be nodes such as n2; got " + name)));
     }
     return peers;
   }

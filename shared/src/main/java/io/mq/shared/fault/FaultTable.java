@@ -151,11 +151,10 @@ public final class FaultTable {
 
   /** Returns the active faults that affect a message to (OUT) or from (IN) a peer. */
   public List<ActiveFault> affecting(Direction direction, NodeId peer, Optional<MessageType> type) {
-    return select(
-        fault ->
-            fault.spec().touches(direction, peer)
-                && (fault.spec().messages().isEmpty()
-                    || type.filter(fault.spec().messages()::contains).isPresent()));
+    return select(fault ->
+        fault.spec().touches(direction, peer)
+            && (fault.spec().messages().isEmpty()
+                || type.filter(fault.spec().messages()::contains).isPresent()));
   }
 
   /** Returns the active faults with an effect of the given type. */

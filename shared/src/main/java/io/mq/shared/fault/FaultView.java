@@ -27,10 +27,8 @@ public record FaultView(
   public static Optional<FaultEvidence> total(Collection<FaultView> views) {
     boolean isComplete =
         views.stream()
-            .allMatch(
-                view ->
-                    view.evidence.isPresent()
-                        || !(view.spec.effect() instanceof Effect.NetworkEffect));
+            .allMatch(view ->
+                view.evidence.isPresent() || !(view.spec.effect() instanceof Effect.NetworkEffect));
     return views.stream()
         .flatMap(view -> view.evidence.stream())
         .reduce(FaultEvidence::plus)

@@ -65,11 +65,10 @@ public final class PageFile {
 
   private static String styles(MatchResult link) {
     return FONT.matcher(text(link.group(1)))
-        .replaceAll(
-            font -> {
-              String bytes = Base64.getEncoder().encodeToString(bytes(font.group(1)));
-              return "url(data:font/woff2;base64," + bytes + ")";
-            });
+        .replaceAll(font -> {
+          String bytes = Base64.getEncoder().encodeToString(bytes(font.group(1)));
+          return "url(data:font/woff2;base64," + bytes + ")";
+        });
   }
 
   private String script(String main) {

@@ -92,12 +92,11 @@ final class NodeConfigReaderTest {
                 + " port, internal_port",
             THREE + "{\"forward\":true}",
             "line 5: the file has a second document; move its content into the first")
-        .forEach(
-            (text, error) ->
-                assertEquals(
-                    error,
-                    assertThrows(ConfigException.class, () -> NodeConfigReader.parse(text, 0))
-                        .getMessage()));
+        .forEach((text, error) ->
+            assertEquals(
+                error,
+                assertThrows(ConfigException.class, () -> NodeConfigReader.parse(text, 0))
+                    .getMessage()));
   }
 
   @ParameterizedTest

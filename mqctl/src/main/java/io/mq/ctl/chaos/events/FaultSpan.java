@@ -59,15 +59,13 @@ public record FaultSpan(
     Map<String, String> twins =
         Map.of("client-cut", "isolate", "client-delay", "delay", "lost-reply", "reset");
     return faults.stream()
-        .filter(
-            twin ->
-                !twins.containsKey(twin.kind)
-                    || faults.stream()
-                        .noneMatch(
-                            it ->
-                                it.kind.equals(twins.get(twin.kind))
-                                    && it.victims.equals(twin.victims)
-                                    && it.overlaps(twin.fromNanos, twin.toNanos)))
+        .filter(twin ->
+            !twins.containsKey(twin.kind)
+                || faults.stream()
+                    .noneMatch(it ->
+                        it.kind.equals(twins.get(twin.kind))
+                            && it.victims.equals(twin.victims)
+                            && it.overlaps(twin.fromNanos, twin.toNanos)))
         .toList();
   }
 

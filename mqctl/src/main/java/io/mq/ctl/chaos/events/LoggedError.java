@@ -119,11 +119,10 @@ public record LoggedError(long nanos, String node, List<String> lines) {
     String words = NEUTRAL.matcher(line).replaceAll(" ");
     return level(line)
         .map(ERROR_LEVELS::contains)
-        .orElseGet(
-            () ->
-                line.endsWith(TRACEBACK)
-                    || EXCEPTION.matcher(words).find()
-                    || FAILURE.matcher(words).find());
+        .orElseGet(() ->
+            line.endsWith(TRACEBACK)
+                || EXCEPTION.matcher(words).find()
+                || FAILURE.matcher(words).find());
   }
 
   private static Optional<String> level(String line) {

@@ -45,15 +45,14 @@ public record SentMessage(
     String type = body.text("type", "?");
     List<String> fields = new ArrayList<>();
     body.fields()
-        .forEach(
-            (name, value) -> {
-              if (!HIDDEN.contains(name)) {
-                fields.add(
-                    name.replace('_', ' ')
-                        + " "
-                        + (value instanceof String ? value : Json.write(value)));
-              }
-            });
+        .forEach((name, value) -> {
+          if (!HIDDEN.contains(name)) {
+            fields.add(
+                name.replace('_', ' ')
+                    + " "
+                    + (value instanceof String ? value : Json.write(value)));
+          }
+        });
     String content = String.join(", ", fields);
     String from = message.text("src");
     String to = message.text("dest");

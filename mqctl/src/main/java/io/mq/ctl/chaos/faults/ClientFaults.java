@@ -31,9 +31,8 @@ final class ClientFaults {
       FaultKind.named("client-timeout", "Make clients give up within milliseconds")
           .settings(TIMEOUT_MILLIS)
           .impacts(Impact.CLIENTS)
-          .planner(
-              random ->
-                  random.lasting("all").with(TIMEOUT_MILLIS, random.generator().nextInt(5, 51)))
+          .planner(random ->
+              random.lasting("all").with(TIMEOUT_MILLIS, random.generator().nextInt(5, 51)))
           .injector(ClientFaults::timeout)
           .build();
 

@@ -103,11 +103,10 @@ final class ElectionFaults {
     nodes.forEach(node -> specs.put(node, List.of(noEntries)));
     Injected injected =
         target.inject(new FaultPlan(specs), nodes, "receives no entries, then starts an election");
-    return injected.withClear(
-        () -> {
-          admin(target).startElections(nodes);
-          Threads.sleep(VOTE_MILLIS);
-          injected.clear().run();
-        });
+    return injected.withClear(() -> {
+      admin(target).startElections(nodes);
+      Threads.sleep(VOTE_MILLIS);
+      injected.clear().run();
+    });
   }
 }

@@ -34,11 +34,10 @@ public record Injected(
 
   /** Returns the same fault with one more step after it is cleared. */
   Injected then(Runnable step) {
-    return withClear(
-        () -> {
-          clear.run();
-          step.run();
-        });
+    return withClear(() -> {
+      clear.run();
+      step.run();
+    });
   }
 
   /** Returns the same fault, which counts only if a condition holds once it is cleared. */

@@ -64,13 +64,9 @@ final class LinkFaults {
           .needs(Need.PACKETS)
           .effect(given -> new Reorder(given.get(Effects.RATE), given.get(REORDER_MILLIS)))
           .example("--rate 10% --delay 20ms")
-          .planner(
-              random ->
-                  random.onLinks(
-                      fault ->
-                          random
-                              .atRate(fault, 10, 50)
-                              .with(REORDER_MILLIS, Reorder.DEFAULT_DELAY_MILLIS)))
+          .planner(random ->
+              random.onLinks(fault ->
+                  random.atRate(fault, 10, 50).with(REORDER_MILLIS, Reorder.DEFAULT_DELAY_MILLIS)))
           .build();
 
   static final FaultKind BANDWIDTH =
@@ -79,12 +75,9 @@ final class LinkFaults {
           .onLinks()
           .effect(given -> new Bandwidth(given.get(BYTES_PER_SECOND)))
           .example("--bytes-per-second 20000 --from leader")
-          .planner(
-              random ->
-                  random.onLinks(
-                      fault ->
-                          fault.with(
-                              BYTES_PER_SECOND, 10_000 + random.generator().nextLong(200_000))))
+          .planner(random ->
+              random.onLinks(fault ->
+                  fault.with(BYTES_PER_SECOND, 10_000 + random.generator().nextLong(200_000))))
           .build();
 
   static final FaultKind RESET =

@@ -50,11 +50,10 @@ final class MachineFaults {
             .needs(Need.PROCESSES, Need.SANDBOX)
             .impacts(outage.stopsNodes() ? Impact.RESTARTS : Impact.LINKS)
             .planner(RandomFault::onLeaderOrNode)
-            .injector(
-                (fault, target) ->
-                    outage.has(Lasts.FROM_THE_START)
-                        ? beginBeforeCallers(outage, fault, target)
-                        : begin(outage, fault, target.select(fault.nodes()), target));
+            .injector((fault, target) ->
+                outage.has(Lasts.FROM_THE_START)
+                    ? beginBeforeCallers(outage, fault, target)
+                    : begin(outage, fault, target.select(fault.nodes()), target));
     if (outage.endsInSilence()) {
       kind.settings(TELLS);
     }

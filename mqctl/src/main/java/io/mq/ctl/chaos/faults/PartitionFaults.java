@@ -32,9 +32,8 @@ final class PartitionFaults {
   static final FaultKind ONE_WAY =
       cutting("one-way", "Let nodes send but not receive, or the reverse")
           .settings(WAY, Effects.MESSAGES)
-          .planner(
-              random ->
-                  random.maybeRestricted(random.onLeaderOrNode().with(WAY, random.oneOf(WAYS))))
+          .planner(random ->
+              random.maybeRestricted(random.onLeaderOrNode().with(WAY, random.oneOf(WAYS))))
           .injector(PartitionFaults::oneWay)
           .build();
 

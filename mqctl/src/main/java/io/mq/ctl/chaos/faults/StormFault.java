@@ -34,22 +34,20 @@ public final class StormFault {
       FaultKind.named("storm", "Cause many elections, with faults that follow the leader")
           .settings(SITUATION, VARIANT, STEPS)
           .needs(Need.NETWORK)
-          .planner(
-              random ->
-                  random
-                      .lasting("all")
-                      .with(
-                          SITUATION,
-                          random.oneOf(
-                              Stream.of(Situation.values())
-                                  .filter(it -> it != Situation.RANDOM)
-                                  .filter(it -> !it.outages().getFirst().stopsNodes())
-                                  .toList()))
-                      .with(VARIANT, random.generator().nextLong(1_000)))
-          .injector(
-              (_, _) -> {
-                throw ClusterException.usage("a storm needs a schedule and a built-in workload.");
-              })
+          .planner(random ->
+              random
+                  .lasting("all")
+                  .with(
+                      SITUATION,
+                      random.oneOf(
+                          Stream.of(Situation.values())
+                              .filter(it -> it != Situation.RANDOM)
+                              .filter(it -> !it.outages().getFirst().stopsNodes())
+                              .toList()))
+                  .with(VARIANT, random.generator().nextLong(1_000)))
+          .injector((_, _) -> {
+            throw ClusterException.usage("a storm needs a schedule and a built-in workload.");
+          })
           .build();
 
   private StormFault() {}
@@ -68,13 +66,12 @@ public final class StormFault {
 
   static boolean needs(PlannedFault fault, Need need) {
     return of(fault).stream()
-        .flatMap(
-            it ->
-                Stream.concat(
-                    it.kinds(),
-                    fault.settings().get(STEPS).stream()
-                        .filter(step -> it == Situation.RANDOM && step == StepFault.POWER_LOSS)
-                        .map(StepFault::toString)))
+        .flatMap(it ->
+            Stream.concat(
+                it.kinds(),
+                fault.settings().get(STEPS).stream()
+                    .filter(step -> it == Situation.RANDOM && step == StepFault.POWER_LOSS)
+                    .map(StepFault::toString)))
         .anyMatch(it -> FaultCatalog.find(it).orElseThrow().needs().contains(need));
   }
 
@@ -110,10 +107,9 @@ public final class StormFault {
     return Stream.concat(Stream.of("isolate"), situation.kinds())
         .filter(it -> !supported.contains(it))
         .findFirst()
-        .map(
-            it ->
-                it.equals("membership")
-                    ? "it needs members in the cluster file"
-                    : "it needs the fault " + it);
+        .map(it ->
+            it.equals("membership")
+                ? "it needs members in the cluster file"
+                : "it needs the fault " + it);
   }
 }

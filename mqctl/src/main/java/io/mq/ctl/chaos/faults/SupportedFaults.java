@@ -103,11 +103,10 @@ public record SupportedFaults(Traits traits) {
   private void requirePoint(PlannedFault fault, Cue.Aim aim) {
     Optional<String> refusal =
         AimedFault.misfit(fault.kind(), aim)
-            .or(
-                () ->
-                    traits.isMqnode()
-                        ? Optional.of("it needs sandbox: true in the cluster file")
-                        : traits.offers().refusal(List.of(aim.need())));
+            .or(() ->
+                traits.isMqnode()
+                    ? Optional.of("it needs sandbox: true in the cluster file")
+                    : traits.offers().refusal(List.of(aim.need())));
     if (refusal.isPresent()) {
       throw ClusterException.usage(
           "%s cannot strike before \"%s\": %s."

@@ -228,15 +228,13 @@ public final class Target {
 
   private void lookForEscape(List<NodeId> nodes) {
     escape =
-        escape.or(
-            () ->
-                nodes.stream()
-                    .filter(system::hasEscaped)
-                    .findFirst()
-                    .map(
-                        node ->
-                            "the server of %s kept running, because it has detached from its command; run it in the foreground"
-                                .formatted(node)));
+        escape.or(() ->
+            nodes.stream()
+                .filter(system::hasEscaped)
+                .findFirst()
+                .map(node ->
+                    "the server of %s kept running, because it has detached from its command; run it in the foreground"
+                        .formatted(node)));
   }
 
   /** Returns why a node that was stopped or paused since the last call kept serving, if one did. */

@@ -90,11 +90,10 @@ final class ComebackRules {
   /** Returns the first node that has exited for good, or else the first that is missing. */
   private static Optional<Failure> absence(Facts facts) {
     return ExitRules.first(facts)
-        .or(
-            () ->
-                facts.evidence().all(MissingNode.class).stream()
-                    .findFirst()
-                    .map(it -> new Failure.NotReady(facts.clearedNanos(), it, facts.limit())));
+        .or(() ->
+            facts.evidence().all(MissingNode.class).stream()
+                .findFirst()
+                .map(it -> new Failure.NotReady(facts.clearedNanos(), it, facts.limit())));
   }
 
   static Stream<Doubt> refusedStart(Facts facts) {

@@ -43,15 +43,14 @@ public record DiskFindings(
   static DiskFindings of(Evidence evidence) {
     return evidence
         .last(ManagedDisks.class)
-        .map(
-            managed ->
-                new DiskFindings(
-                    true,
-                    evidence.all(SupervisedDisk.class),
-                    evidence.all(Syncs.class),
-                    evidence.all(Loss.class),
-                    refusing(evidence.all(MissingNode.class), evidence.all(FaultOutcome.class)),
-                    managed.problem()))
+        .map(managed ->
+            new DiskFindings(
+                true,
+                evidence.all(SupervisedDisk.class),
+                evidence.all(Syncs.class),
+                evidence.all(Loss.class),
+                refusing(evidence.all(MissingNode.class), evidence.all(FaultOutcome.class)),
+                managed.problem()))
         .orElse(NONE);
   }
 

@@ -30,13 +30,12 @@ final class ExitRules {
   static Stream<Objection> stayedDown(Facts facts) {
     return facts.lastingExits().stream()
         .filter(exit -> !facts.disks().refusing().containsKey(exit.node()))
-        .map(
-            exit -> {
-              boolean isBeforeFaults = facts.spansUntil(exit.time()).isEmpty();
-              return isBeforeFaults || exit.code() == 0 || facts.hasEscape()
-                  ? new Doubt.StayedDown(exit, isBeforeFaults)
-                  : first(facts).orElseThrow();
-            });
+        .map(exit -> {
+          boolean isBeforeFaults = facts.spansUntil(exit.time()).isEmpty();
+          return isBeforeFaults || exit.code() == 0 || facts.hasEscape()
+              ? new Doubt.StayedDown(exit, isBeforeFaults)
+              : first(facts).orElseThrow();
+        });
   }
 
   /** Returns the first exit after which a node stayed down, which may have caused the others. */

@@ -75,9 +75,8 @@ final class FaultRules {
         && !facts.counted().isEmpty()
         && facts.faults().stream().allMatch(it -> !it.hadEffect() && it.name().equals("partition"))
         && facts.messages().get().stream()
-            .noneMatch(
-                sent ->
-                    facts.timeline().nodes().containsAll(List.of(sent.from(), sent.to()))
-                        && !sent.from().equals(sent.to()));
+            .noneMatch(sent ->
+                facts.timeline().nodes().containsAll(List.of(sent.from(), sent.to()))
+                    && !sent.from().equals(sent.to()));
   }
 }

@@ -34,10 +34,9 @@ public record FaultTrail(FaultSpan fault, String node, DiskRecord.Trail trail) {
     return seen.stream()
         .filter(it -> fault.victims().contains(it.node()))
         .filter(it -> it.trail().point().equals(fault.point()))
-        .filter(
-            it ->
-                !fault.point().isEmpty()
-                    || fault.overlaps(it.time() - ROUNDING_NANOS, it.time() + ROUNDING_NANOS))
+        .filter(it ->
+            !fault.point().isEmpty()
+                || fault.overlaps(it.time() - ROUNDING_NANOS, it.time() + ROUNDING_NANOS))
         .min(
             // A full disk may end one victim before it fails a write of another.
             Comparator.comparing((DiskEvents.LastCalls it) -> it.trail().isOfEnd())

@@ -30,17 +30,14 @@ public record HistoryVerdict(History history, CheckReport report) {
   public Optional<Violation> worst() {
     long calmNanos = history.faults().isEmpty() ? 0 : history.faults().getFirst().timeNanos();
     return commonest()
-        .map(
-            worst ->
-                report.violations().stream()
-                    .filter(
-                        it ->
-                            it.kind() == worst.kind()
-                                && it.operations().stream()
-                                    .allMatch(each -> each.endNanos() < calmNanos))
-                    .findFirst()
-                    .or(() -> lostWriteBeside(worst))
-                    .orElse(worst));
+        .map(worst ->
+            report.violations().stream()
+                .filter(it ->
+                    it.kind() == worst.kind()
+                        && it.operations().stream().allMatch(each -> each.endNanos() < calmNanos))
+                .findFirst()
+                .or(() -> lostWriteBeside(worst))
+                .orElse(worst));
   }
 
   /** A later write hides the loss of an earlier one, so only some keys can show it. */

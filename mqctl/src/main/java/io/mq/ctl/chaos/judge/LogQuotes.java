@@ -71,11 +71,10 @@ record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<Strin
   private long faultNanos(String node, List<Event> proof) {
     long failedNanos =
         proof.stream()
-            .mapToLong(
-                event ->
-                    event instanceof Story.Missing it && it.node().equals(node)
-                        ? it.sinceNanos()
-                        : Long.MAX_VALUE)
+            .mapToLong(event ->
+                event instanceof Story.Missing it && it.node().equals(node)
+                    ? it.sinceNanos()
+                    : Long.MAX_VALUE)
             .reduce(exitNanos(node, proof), Math::min);
     List<FaultSpan> faults = FaultSpan.withoutTwins(facts.spans());
     return faults.stream()

@@ -71,14 +71,11 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     // A test that failed on good answers may be a bug, whatever the verdict on the run is.
     facts.evidence().all(SeenFailure.class).stream()
         .filter(it -> it.sign().isAnswered() && shown.isEmpty())
-        .flatMap(
-            odd ->
-                failed.stream()
-                    .filter(
-                        it ->
-                            TestSymptom.quote(it, facts).filter(odd.quote()::equals).isPresent()
-                                || output(it).stream()
-                                    .anyMatch(line -> line.contains(odd.quote()))))
+        .flatMap(odd ->
+            failed.stream()
+                .filter(it ->
+                    TestSymptom.quote(it, facts).filter(odd.quote()::equals).isPresent()
+                        || output(it).stream().anyMatch(line -> line.contains(odd.quote()))))
         .findFirst()
         .ifPresent(shown::add);
     if (shown.isEmpty() && verdict.status() == Status.UNDECIDED) {
@@ -97,11 +94,9 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
     List<String> lines = new ArrayList<>(ErrorCause.aroundTest(TestEnd.output(test), TEST_LINES));
     // The message of a case may be in its report only.
     TestSymptom.quote(test, facts)
-        .filter(
-            quote ->
-                lines.stream()
-                    .noneMatch(
-                        it -> Excerpt.of(it.strip()).contains(ErrorCause.withoutContext(quote))))
+        .filter(quote ->
+            lines.stream()
+                .noneMatch(it -> Excerpt.of(it.strip()).contains(ErrorCause.withoutContext(quote))))
         .ifPresent(lines::add);
     return lines;
   }

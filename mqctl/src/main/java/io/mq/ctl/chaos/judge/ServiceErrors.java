@@ -100,10 +100,9 @@ public final class ServiceErrors {
             .limit(1);
     Optional<NewError> late =
         errors.stream()
-            .filter(
-                it ->
-                    isLasting(it)
-                        || (it.lastTime() > facts.clearedNanos() && !victims.contains(it.node())))
+            .filter(it ->
+                isLasting(it)
+                    || (it.lastTime() > facts.clearedNanos() && !victims.contains(it.node())))
             .min(
                 Comparator.comparing((NewError it) -> !isLasting(it))
                     .thenComparing(it -> it.severity() == Severity.WARNING));

@@ -131,10 +131,9 @@ public final class Stories {
             .reduce(first, Math::min);
     List<Event> period =
         context.stream()
-            .filter(
-                it ->
-                    it.nanos() >= from
-                        && it.nanos() <= last + (it instanceof Story.Leads ? POLL_NANOS : 0))
+            .filter(it ->
+                it.nanos() >= from
+                    && it.nanos() <= last + (it instanceof Story.Leads ? POLL_NANOS : 0))
             .toList();
     ToLongFunction<Event> distance =
         event ->
@@ -168,9 +167,8 @@ public final class Stories {
     return earlier.reversed().stream()
         .filter(Story.Leads.class::isInstance)
         .findFirst()
-        .map(
-            leader ->
-                withGaps(earlier.subList(earlier.indexOf(leader), earlier.size()), Set.of(leader)))
+        .map(leader ->
+            withGaps(earlier.subList(earlier.indexOf(leader), earlier.size()), Set.of(leader)))
         .orElse(List.of());
   }
 

@@ -75,9 +75,8 @@ public final class TestSymptom {
         .filter(it -> it.op() == test.op())
         .map(Course.TestQuote::key)
         .findFirst()
-        .or(
-            () ->
-                ErrorCause.ofTest(test.error() == null ? List.of() : TestEnd.output(test))
-                    .map(ErrorCause::identity));
+        .or(() ->
+            ErrorCause.ofTest(test.error() == null ? List.of() : TestEnd.output(test))
+                .map(ErrorCause::identity));
   }
 }

@@ -51,10 +51,9 @@ public final class TestVerdict {
     boolean hasMet =
         facts.operations().stream()
             .filter(test -> Phase.DURING.has(test) && TestEnd.of(test) != TestEnd.IDLE)
-            .anyMatch(
-                test ->
-                    faults.stream()
-                        .anyMatch(fault -> fault.overlaps(test.callNanos(), test.returnNanos())));
+            .anyMatch(test ->
+                faults.stream()
+                    .anyMatch(fault -> fault.overlaps(test.callNanos(), test.returnNanos())));
     return hasMet ? Stream.empty() : Stream.of(new Doubt.UnmetFaults());
   }
 
@@ -81,9 +80,8 @@ public final class TestVerdict {
         facts
             .evidence()
             .last(Course.TestReach.class)
-            .flatMap(
-                tests ->
-                    facts.evidence().last(Course.Talks.class).map(it -> it.calledBy(tests.nodes())))
+            .flatMap(tests ->
+                facts.evidence().last(Course.Talks.class).map(it -> it.calledBy(tests.nodes())))
             .orElse(Set.of());
     return facts.faults().stream().allMatch(it -> called.containsAll(it.victims()));
   }

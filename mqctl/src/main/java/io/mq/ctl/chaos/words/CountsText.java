@@ -52,12 +52,11 @@ public record CountsText(RunVerdict verdict, Wording wording) {
     facts.raftCoverage().map(RaftText::coverage).ifPresent(lines::addAll);
     Optional<Long> rate =
         facts.evidence().last(Course.LastServed.class).flatMap(Course.LastServed::chokedAt);
-    rate.ifPresent(
-        it ->
-            lines.add(
-                "answers took more than a second at "
-                    + it
-                    + " operations per second, without a fault"));
+    rate.ifPresent(it ->
+        lines.add(
+            "answers took more than a second at "
+                + it
+                + " operations per second, without a fault"));
     return lines;
   }
 

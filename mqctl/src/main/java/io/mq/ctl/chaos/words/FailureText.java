@@ -125,14 +125,13 @@ record FailureText(Facts facts, Wording wording) {
   private Optional<String> partialService() {
     return facts
         .partialService()
-        .map(
-            it ->
-                String.join(" and ", it.served())
-                    + (it.served().size() == 1 ? " is" : " are")
-                    + " acknowledged, but "
-                    + (it.unserved().isEmpty()
-                        ? "no client gets all the answers that it needs"
-                        : "no " + String.join(" or ", it.unserved())));
+        .map(it ->
+            String.join(" and ", it.served())
+                + (it.served().size() == 1 ? " is" : " are")
+                + " acknowledged, but "
+                + (it.unserved().isEmpty()
+                    ? "no client gets all the answers that it needs"
+                    : "no " + String.join(" or ", it.unserved())));
   }
 
   /** Returns why a system has not recovered; empty if it has. */

@@ -184,9 +184,8 @@ public record HistoryText(HistoryVerdict checked) {
   private static Map<String, Object> asMap(Accounting counts) {
     Map<String, Object> map = new LinkedHashMap<>();
     Json.fields(counts)
-        .forEach(
-            (name, value) ->
-                map.put(name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT), value));
+        .forEach((name, value) ->
+            map.put(name.replaceAll("([A-Z])", "_$1").toLowerCase(Locale.ROOT), value));
     return map;
   }
 }

@@ -242,11 +242,10 @@ public final class RaftText {
       }
     }
     List<String> sentences = new ArrayList<>();
-    byLack.forEach(
-        (lack, rules) -> {
-          String fields = Excerpt.and(lack.stream().map(RaftText::path).toList());
-          sentences.add("Send " + fields + " to check " + Excerpt.and(names(rules)) + ".");
-        });
+    byLack.forEach((lack, rules) -> {
+      String fields = Excerpt.and(lack.stream().map(RaftText::path).toList());
+      sentences.add("Send " + fields + " to check " + Excerpt.and(names(rules)) + ".");
+    });
     if (of.checked().contains(RaftRule.LEADER_COMPLETENESS)
         && !of.fields().contains(Field.LAST_TERM)) {
       sentences.add("Send raft.last_term to find logs that are long enough, but too old.");

@@ -88,11 +88,10 @@ public record StoryText(Wording wording) {
   /** Names the files that each node has lost data of. */
   List<String> losses(Map<String, PowerLoss> losses) {
     List<String> lines = new ArrayList<>();
-    losses.forEach(
-        (node, loss) -> {
-          lines.add(loss.describe(wording.name(node)));
-          loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
-        });
+    losses.forEach((node, loss) -> {
+      lines.add(loss.describe(wording.name(node)));
+      loss.listed().stream().skip(1).forEach(file -> lines.add("  " + file.describe()));
+    });
     return lines;
   }
 

@@ -92,12 +92,11 @@ public final class VerdictJson {
   private static List<Map<String, Object>> findings(RunVerdict verdict, FailureText words) {
     return verdict.failures().stream()
         .filter(it -> it.listedAs().isPresent())
-        .map(
-            it ->
-                Json.object(
-                    "kind", it.listedAs().get().name(),
-                    "explanation", words.clause(it),
-                    "time", it.nanos()))
+        .map(it ->
+            Json.object(
+                "kind", it.listedAs().get().name(),
+                "explanation", words.clause(it),
+                "time", it.nanos()))
         .toList();
   }
 

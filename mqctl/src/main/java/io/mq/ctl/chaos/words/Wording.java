@@ -55,24 +55,21 @@ public record Wording(History history, NodeNames nodeNames, Instant start) {
   public String shortKeys(String text) {
     return KEY_PREFIX
         .matcher(text)
-        .replaceAll(
-            found -> {
-              long millis =
-                  Long.parseLong(found.group(1), Character.MAX_RADIX) - start.toEpochMilli();
-              return Math.abs(millis) < TimeUnit.MINUTES.toMillis(1) ? "" : found.group();
-            });
+        .replaceAll(found -> {
+          long millis = Long.parseLong(found.group(1), Character.MAX_RADIX) - start.toEpochMilli();
+          return Math.abs(millis) < TimeUnit.MINUTES.toMillis(1) ? "" : found.group();
+        });
   }
 
   /** Returns a sentence with the names of its nodes, short keys, and times on the clock. */
   public String of(Sentence sentence) {
-    return sentence.render(
-        part ->
-            switch (part.kind()) {
-              case WORDS -> part.text();
-              case DATA -> shortKeys(part.text());
-              case NODE -> name(part.text());
-              case TIME -> clock((part.nanos() + STEP_NANOS / 2) / STEP_NANOS * STEP_NANOS);
-            });
+    return sentence.render(part ->
+        switch (part.kind()) {
+          case WORDS -> part.text();
+          case DATA -> shortKeys(part.text());
+          case NODE -> name(part.text());
+          case TIME -> clock((part.nanos() + STEP_NANOS / 2) / STEP_NANOS * STEP_NANOS);
+        });
   }
 
   /** Returns the name of a point, which a supervisor has made from a node's request or file. */

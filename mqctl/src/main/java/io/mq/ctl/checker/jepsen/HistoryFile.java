@@ -157,9 +157,8 @@ public final class HistoryFile {
     String name;
     try {
       name =
-          workload.orElseGet(
-              () ->
-                  first.get("workload") instanceof String own ? own : Recognition.workload(survey));
+          workload.orElseGet(() ->
+              first.get("workload") instanceof String own ? own : Recognition.workload(survey));
     } catch (IllegalArgumentException e) {
       throw new HistoryFormatException(file + ": " + e.getMessage(), e);
     }

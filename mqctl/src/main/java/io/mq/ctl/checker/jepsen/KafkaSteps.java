@@ -101,14 +101,13 @@ final class KafkaSteps implements Step.Splitter {
     }
     Step poll = new Step("poll", new HashMap<>(next), messages);
     if (messages instanceof Map<?, ?> logs) {
-      logs.forEach(
-          (log, pairs) -> {
-            for (Object pair : Values.elements(pairs)) {
-              if (Entry.isPair(pair) && ((List<?>) pair).getFirst() instanceof Long offset) {
-                next.put(log(log), offset + 1);
-              }
-            }
-          });
+      logs.forEach((log, pairs) -> {
+        for (Object pair : Values.elements(pairs)) {
+          if (Entry.isPair(pair) && ((List<?>) pair).getFirst() instanceof Long offset) {
+            next.put(log(log), offset + 1);
+          }
+        }
+      });
     }
     return poll;
   }

@@ -79,12 +79,11 @@ final class MissingWrites {
     }
     return missing.stream()
         .max(Comparator.comparing(this::followsAllReads))
-        .map(
-            write ->
-                new Finding(
-                    inference.evidence.missingWrite(write, reads(write).getFirst(), missing.size()),
-                    isSettled,
-                    isSettled && followsAllReads(write)));
+        .map(write ->
+            new Finding(
+                inference.evidence.missingWrite(write, reads(write).getFirst(), missing.size()),
+                isSettled,
+                isSettled && followsAllReads(write)));
   }
 
   private List<Integer> reads(int write) {

@@ -127,18 +127,17 @@ final class Schedule {
             .sorted(Comparator.comparingLong(history::returnIndex))
             .mapToInt(this::commit);
     IntStream.concat(commits, IntStream.range(0, eventCount))
-        .forEachOrdered(
-            root -> {
-              for (visit.accept(root); path.size() > 0; ) {
-                int edge = edges[path.last()];
-                if (edge == NONE) {
-                  order.add(path.removeLast());
-                } else {
-                  edges[path.last()] = entering.nexts.get(edge);
-                  visit.accept(entering.ends.get(edge));
-                }
-              }
-            });
+        .forEachOrdered(root -> {
+          for (visit.accept(root); path.size() > 0; ) {
+            int edge = edges[path.last()];
+            if (edge == NONE) {
+              order.add(path.removeLast());
+            } else {
+              edges[path.last()] = entering.nexts.get(edge);
+              visit.accept(entering.ends.get(edge));
+            }
+          }
+        });
     return order.toArray();
   }
 
@@ -172,10 +171,9 @@ final class Schedule {
   /** Returns true if the order respects every edge, which is this class's invariant. */
   boolean respectsEdges() {
     return IntStream.range(0, eventCount)
-        .allMatch(
-            event ->
-                IntStream.iterate(leaving.firsts[event], e -> e != NONE, leaving.nexts::get)
-                    .allMatch(edge -> isBefore(event, leaving.ends.get(edge))));
+        .allMatch(event ->
+            IntStream.iterate(leaving.firsts[event], e -> e != NONE, leaving.nexts::get)
+                .allMatch(edge -> isBefore(event, leaving.ends.get(edge))));
   }
 
   void forEachEvent(IntConsumer action) {

@@ -94,12 +94,11 @@ public final class TransactionChecker {
     CycleSearch search = new CycleSearch(graph, family, order, candidates);
     search
         .shortest()
-        .ifPresent(
-            members -> {
-              Cycle cycle = new Cycle(inference, members, order, family != Family.ALL);
-              boolean hasCommitted = Arrays.stream(members).allMatch(graph::hasCommitted);
-              evidence.cycle(cycle.anomaly(hasCommitted), cycle.edges());
-            });
+        .ifPresent(members -> {
+          Cycle cycle = new Cycle(inference, members, order, family != Family.ALL);
+          boolean hasCommitted = Arrays.stream(members).allMatch(graph::hasCommitted);
+          evidence.cycle(cycle.anomaly(hasCommitted), cycle.edges());
+        });
     return search.onCycles();
   }
 

@@ -137,18 +137,17 @@ final class WriteOrderSearch {
   private List<Clash> execute() {
     List<Clash> clashes = new ArrayList<>();
     int[] lastWrites = Ints.none(history.states.keyCount());
-    schedule.forEachEvent(
-        event -> {
-          int transaction = schedule.node(event);
-          if (committed.get(transaction)) {
-            if (event == schedule.snapshot(transaction)) {
-              read(transaction, lastWrites, clashes);
-            }
-            if (event == schedule.commit(transaction)) {
-              write(transaction, lastWrites, clashes);
-            }
-          }
-        });
+    schedule.forEachEvent(event -> {
+      int transaction = schedule.node(event);
+      if (committed.get(transaction)) {
+        if (event == schedule.snapshot(transaction)) {
+          read(transaction, lastWrites, clashes);
+        }
+        if (event == schedule.commit(transaction)) {
+          write(transaction, lastWrites, clashes);
+        }
+      }
+    });
     steps += history.stepCount();
     return clashes;
   }

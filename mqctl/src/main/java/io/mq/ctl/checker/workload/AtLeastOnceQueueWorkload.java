@@ -47,15 +47,14 @@ final class AtLeastOnceQueueWorkload extends Workload {
   public void check(History history, Findings findings) {
     boolean getsAcknowledge = history.header().options().containsKey(Options.GETS_ACKNOWLEDGE);
     byKey(history)
-        .forEach(
-            (key, operations) -> {
-              if (!operations.stream().allMatch(QueueWorkload.CREATE_TOPIC::is)) {
-                ElementChecker.checkQueue(key, operations, getsAcknowledge, findings);
-              }
-              if (history.header().options().containsKey(Options.JEPSEN)) {
-                requireDeliveries(operations, findings);
-              }
-            });
+        .forEach((key, operations) -> {
+          if (!operations.stream().allMatch(QueueWorkload.CREATE_TOPIC::is)) {
+            ElementChecker.checkQueue(key, operations, getsAcknowledge, findings);
+          }
+          if (history.header().options().containsKey(Options.JEPSEN)) {
+            requireDeliveries(operations, findings);
+          }
+        });
   }
 
   /** Jepsen calls every undelivered message lost, even if a get may have taken it unnoticed. */
@@ -74,13 +73,12 @@ final class AtLeastOnceQueueWorkload extends Workload {
     owed.entrySet().stream()
         .filter(message -> message.getValue() > 0)
         .findFirst()
-        .ifPresent(
-            message ->
-                findings.undecided(
-                    Values.show(message.getKey())
-                        + " was acknowledged more often than it was delivered, but it may still be"
-                        + " in the queue, have been merged with an equal message, or have been"
-                        + " taken by a get of unknown outcome"));
+        .ifPresent(message ->
+            findings.undecided(
+                Values.show(message.getKey())
+                    + " was acknowledged more often than it was delivered, but it may still be"
+                    + " in the queue, have been merged with an equal message, or have been"
+                    + " taken by a get of unknown outcome"));
   }
 
   private static final class Clients extends Generator {

@@ -102,16 +102,14 @@ public final class Availability {
     List<Operation> calm =
         load(history).stream().filter(o -> o.callNanos() < firstFaultNanos).toList();
     group(calm, operation -> operation.node() == null ? "the system" : operation.node())
-        .forEach(
-            (node, requests) -> {
-              List<Operation> failed =
-                  requests.stream().filter(o -> isFailure(o, workload)).toList();
-              if (failed.size() >= MIN_FAILURES && 4 * failed.size() >= requests.size()) {
-                findings.undecided(
-                    "%s failed %d of %d requests without any fault%s"
-                        .formatted(node, failed.size(), requests.size(), firstError(failed)));
-              }
-            });
+        .forEach((node, requests) -> {
+          List<Operation> failed = requests.stream().filter(o -> isFailure(o, workload)).toList();
+          if (failed.size() >= MIN_FAILURES && 4 * failed.size() >= requests.size()) {
+            findings.undecided(
+                "%s failed %d of %d requests without any fault%s"
+                    .formatted(node, failed.size(), requests.size(), firstError(failed)));
+          }
+        });
   }
 
   private static boolean isFailure(Operation operation, Workload workload) {
@@ -138,14 +136,13 @@ public final class Availability {
       }
     }
     group(failures, Operation::f)
-        .forEach(
-            (f, all) -> {
-              if (!successes.contains(f)
-                  && all.stream().filter(o -> !isMismatch(o)).count() >= minAttempts) {
-                findings.undecided(
-                    "no %s succeeded, of %d%s".formatted(f, all.size(), firstError(all)));
-              }
-            });
+        .forEach((f, all) -> {
+          if (!successes.contains(f)
+              && all.stream().filter(o -> !isMismatch(o)).count() >= minAttempts) {
+            findings.undecided(
+                "no %s succeeded, of %d%s".formatted(f, all.size(), firstError(all)));
+          }
+        });
   }
 
   /** A compare-and-set that is refused without an error has been served: the value differed. */

@@ -63,9 +63,8 @@ final class BankWorkload extends Workload {
   @Override
   public void check(History history, Findings findings) {
     byKey(history)
-        .forEach(
-            (bank, operations) ->
-                new BankChecker(bank, operations, history.header().options(), findings).check());
+        .forEach((bank, operations) ->
+            new BankChecker(bank, operations, history.header().options(), findings).check());
   }
 
   @Override

@@ -120,12 +120,11 @@ final class CounterChecker {
         (from, to) -> both.merge(Math.addExact(from, delta), Math.addExact(to, delta), Math::max));
     NavigableMap<Long, Long> merged = new TreeMap<>();
     boolean closesGaps = sums.size() > MAX_RANGES;
-    both.forEach(
-        (from, to) -> {
-          boolean joins =
-              !merged.isEmpty() && (closesGaps || from - 1 <= merged.lastEntry().getValue());
-          merged.merge(joins ? merged.lastKey() : from, to, Math::max);
-        });
+    both.forEach((from, to) -> {
+      boolean joins =
+          !merged.isEmpty() && (closesGaps || from - 1 <= merged.lastEntry().getValue());
+      merged.merge(joins ? merged.lastKey() : from, to, Math::max);
+    });
     return merged;
   }
 

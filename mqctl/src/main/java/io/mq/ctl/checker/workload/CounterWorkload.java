@@ -110,8 +110,7 @@ final class CounterWorkload extends Workload {
   @Override
   public void check(History history, Findings findings) {
     byKey(history)
-        .forEach(
-            (key, operations) ->
-                CounterChecker.check(key, operations, history.header().options(), findings));
+        .forEach((key, operations) ->
+            CounterChecker.check(key, operations, history.header().options(), findings));
   }
 }

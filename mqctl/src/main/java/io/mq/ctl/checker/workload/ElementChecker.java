@@ -163,45 +163,42 @@ final class ElementChecker {
 
   private Stream<Violation> phantom(Operation read) {
     return elements(read).stream()
-        .filter(
-            element -> {
-              Operation add = added.get(element);
-              return add == null
-                  || add.outcome() == Outcome.FAIL
-                  || add.callIndex() > read.returnIndex();
-            })
-        .map(
-            element -> {
-              Operation add = added.get(element);
-              Sentence although =
-                  add == null
-                      ? Sentence.of("but it was never added")
-                      : add.outcome() == Outcome.FAIL
-                          ? Sentence.of("although it was refused %s", at(add.returnNanos()))
-                          : Sentence.of("before it was added %s", at(add.callNanos()));
-              return new Violation(
-                  Kind.PHANTOM,
-                  name,
-                  Sentence.of(
-                      "%s found %s in %s %s, %s.",
-                      read.process(), show(element), name, at(read.returnNanos()), although),
-                  add == null ? List.of(read) : List.of(add, read));
-            });
+        .filter(element -> {
+          Operation add = added.get(element);
+          return add == null
+              || add.outcome() == Outcome.FAIL
+              || add.callIndex() > read.returnIndex();
+        })
+        .map(element -> {
+          Operation add = added.get(element);
+          Sentence although =
+              add == null
+                  ? Sentence.of("but it was never added")
+                  : add.outcome() == Outcome.FAIL
+                      ? Sentence.of("although it was refused %s", at(add.returnNanos()))
+                      : Sentence.of("before it was added %s", at(add.callNanos()));
+          return new Violation(
+              Kind.PHANTOM,
+              name,
+              Sentence.of(
+                  "%s found %s in %s %s, %s.",
+                  read.process(), show(element), name, at(read.returnNanos()), although),
+              add == null ? List.of(read) : List.of(add, read));
+        });
   }
 
   private Stream<Violation> duplicate(Operation read) {
     Set<Object> seen = new HashSet<>();
     return elements(read).stream()
         .filter(element -> !seen.add(element))
-        .map(
-            element ->
-                new Violation(
-                    Kind.DUPLICATE,
-                    name,
-                    Sentence.of(
-                        "%s found %s twice in %s %s.",
-                        read.process(), show(element), name, at(read.returnNanos())),
-                    List.of(read)));
+        .map(element ->
+            new Violation(
+                Kind.DUPLICATE,
+                name,
+                Sentence.of(
+                    "%s found %s twice in %s %s.",
+                    read.process(), show(element), name, at(read.returnNanos())),
+                List.of(read)));
   }
 
   /** Returns the elements that were known before a read began and are not among those found. */

@@ -428,21 +428,19 @@ final class LogChecker {
           .map(acknowledged -> acknowledged.floorEntry(list.callIndex()))
           .map(Map.Entry::getValue)
           .filter(last -> last.offset() > listed.offset() && !found.containsKey(COMMIT_LOST))
-          .filter(
-              last ->
-                  byValue.subMap(listed.offset() - 1, true, listed.offset(), true).values().stream()
-                      .flatMap(List::stream)
-                      .noneMatch(lower -> canReplace(lower.operation(), last.operation(), list)))
-          .ifPresent(
-              last ->
-                  report(
-                      COMMIT_LOST,
-                      () ->
-                          Sentence.of(
-                              "%s, but the same node had acknowledged the commit of offset %d %s",
-                              told(listed), last.offset(), at(last.operation().returnNanos())),
-                      last.operation(),
-                      list));
+          .filter(last ->
+              byValue.subMap(listed.offset() - 1, true, listed.offset(), true).values().stream()
+                  .flatMap(List::stream)
+                  .noneMatch(lower -> canReplace(lower.operation(), last.operation(), list)))
+          .ifPresent(last ->
+              report(
+                  COMMIT_LOST,
+                  () ->
+                      Sentence.of(
+                          "%s, but the same node had acknowledged the commit of offset %d %s",
+                          told(listed), last.offset(), at(last.operation().returnNanos())),
+                  last.operation(),
+                  list));
     }
   }
 

@@ -214,13 +214,11 @@ final class LogWorkload extends Workload {
         Map<String, Long> polled = advance(some, reply);
         hasProgress |= !polled.isEmpty();
         next.putAll(some);
-        some.forEach(
-            (log, position) -> {
-              if (position > ends.get(log)
-                  || (call.equals(FINAL_POLL) && !polled.containsKey(log))) {
-                next.remove(log);
-              }
-            });
+        some.forEach((log, position) -> {
+          if (position > ends.get(log) || (call.equals(FINAL_POLL) && !polled.containsKey(log))) {
+            next.remove(log);
+          }
+        });
       }
       return hasProgress;
     }

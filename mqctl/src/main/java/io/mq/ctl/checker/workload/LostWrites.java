@@ -84,10 +84,9 @@ public final class LostWrites {
             .max()
             .orElse(value == null ? -1 : Long.MAX_VALUE);
     return updates.stream()
-        .anyMatch(
-            it ->
-                it.outcome() == Outcome.OK
-                    && it.callIndex() > written
-                    && it.returnIndex() < read.callIndex());
+        .anyMatch(it ->
+            it.outcome() == Outcome.OK
+                && it.callIndex() > written
+                && it.returnIndex() < read.callIndex());
   }
 }

@@ -82,11 +82,10 @@ record RegisterChecker(CheckSettings settings, Register start, boolean isStartKn
             .findFirst();
     Sentence although =
         writer
-            .map(
-                write ->
-                    write.outcome() == Outcome.FAIL
-                        ? Sentence.of("although its write was refused %s", at(write.returnNanos()))
-                        : Sentence.of("before its write began %s", at(write.callNanos())))
+            .map(write ->
+                write.outcome() == Outcome.FAIL
+                    ? Sentence.of("although its write was refused %s", at(write.returnNanos()))
+                    : Sentence.of("before its write began %s", at(write.callNanos())))
             .orElse(Sentence.of("but it was never written"));
     return new Violation(
         Kind.PHANTOM,
@@ -149,10 +148,8 @@ record RegisterChecker(CheckSettings settings, Register start, boolean isStartKn
         .filter(o -> o.returnIndex() < suspect.callIndex())
         .max(Comparator.comparingLong(Operation::callIndex))
         .filter(o -> !Objects.equals(leftBehind(o), seenValue(suspect)))
-        .map(
-            o ->
-                Sentence.of(
-                    ": %s %s had ended %s", noun(o), show(leftBehind(o)), at(o.returnNanos())))
+        .map(o ->
+            Sentence.of(": %s %s had ended %s", noun(o), show(leftBehind(o)), at(o.returnNanos())))
         .orElse(Sentence.of(", in any order of the operations"));
   }
 

@@ -199,11 +199,10 @@ final class RegisterProof {
    */
   private boolean isPossible(List<Operation> operations, Outcome ofSource, Register origin) {
     List<Operation> all = new ArrayList<>(operations);
-    all.replaceAll(
-        o ->
-            source.contains(o) && o.returnIndex() > failed.returnIndex()
-                ? o.ended(ofSource, failed.returnIndex(), failed.returnNanos())
-                : o);
+    all.replaceAll(o ->
+        source.contains(o) && o.returnIndex() > failed.returnIndex()
+            ? o.ended(ofSource, failed.returnIndex(), failed.returnNanos())
+            : o);
     return search(all, origin) instanceof Result.Linearizable;
   }
 

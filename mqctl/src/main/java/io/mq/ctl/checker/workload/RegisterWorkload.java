@@ -140,11 +140,10 @@ final class RegisterWorkload extends Workload {
     public boolean isServed(Session client) {
       boolean isServed = put(client, keys.getFirst()).isOk() && get(client, keys.getFirst());
       if (isServed) {
-        once.enableIf(
-            key ->
-                client.tryOut(READ, key, null).value() == null
-                    && client.tryOut(WRITE, key, 1L).isOk()
-                    && Objects.equals(client.tryOut(READ, key, null).value(), 1L));
+        once.enableIf(key ->
+            client.tryOut(READ, key, null).value() == null
+                && client.tryOut(WRITE, key, 1L).isOk()
+                && Objects.equals(client.tryOut(READ, key, null).value(), 1L));
       }
       return isServed;
     }

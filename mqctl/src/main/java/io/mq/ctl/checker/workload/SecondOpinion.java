@@ -107,17 +107,15 @@ record SecondOpinion(History history, UnaryOperator<String> doubt, Optional<Stri
     }
     List<Operation> operations =
         history.operations().stream()
-            .map(
-                o ->
-                    switch (o.f()) {
-                      case "add", "enqueue" ->
-                          o.outcome() == Outcome.FAIL ? o.withoutResponse() : o;
-                      case "final-read" ->
-                          isSet && !o.equals(lastReads.get(o.topic()))
-                              ? o.with("read", o.argument(), o.result())
-                              : o;
-                      default -> o;
-                    })
+            .map(o ->
+                switch (o.f()) {
+                  case "add", "enqueue" -> o.outcome() == Outcome.FAIL ? o.withoutResponse() : o;
+                  case "final-read" ->
+                      isSet && !o.equals(lastReads.get(o.topic()))
+                          ? o.with("read", o.argument(), o.result())
+                          : o;
+                  default -> o;
+                })
             .toList();
     return new History(history.header(), operations, history.faults(), history.truncated());
   }

@@ -117,10 +117,9 @@ final class SetTimelines {
             .formatted(
                 stableNanos.size(),
                 worst
-                    .map(
-                        each ->
-                            "%d of them stale for up to %s"
-                                .formatted(stale.size(), Operation.millis(each.nanos())))
+                    .map(each ->
+                        "%d of them stale for up to %s"
+                            .formatted(stale.size(), Operation.millis(each.nanos())))
                     .orElse("none stale")));
     worst.filter(_ -> isLinearizable).map(this::violation).ifPresent(findings::violation);
   }

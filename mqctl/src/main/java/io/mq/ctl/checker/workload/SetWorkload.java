@@ -102,16 +102,15 @@ final class SetWorkload extends Workload {
     boolean isFull = this == SET_FULL;
     SetTimelines timelines = new SetTimelines();
     sets(history)
-        .forEach(
-            (key, operations) -> {
-              Map<Object, Operation> known =
-                  ElementChecker.checkSet(key, operations, mayRepeat, isFull, findings);
-              if (isFull) {
-                timelines.add(key, operations, known);
-              } else if (options.containsKey(Options.JEPSEN)) {
-                requireReadAfterAdditions(key, operations, findings);
-              }
-            });
+        .forEach((key, operations) -> {
+          Map<Object, Operation> known =
+              ElementChecker.checkSet(key, operations, mayRepeat, isFull, findings);
+          if (isFull) {
+            timelines.add(key, operations, known);
+          } else if (options.containsKey(Options.JEPSEN)) {
+            requireReadAfterAdditions(key, operations, findings);
+          }
+        });
     if (isFull) {
       timelines.report(Boolean.parseBoolean(options.get(Options.LINEARIZABLE)), findings);
     }
@@ -127,11 +126,10 @@ final class SetWorkload extends Workload {
         .filter(each -> !reads.isEmpty() && add.succeeded(each) && !found.contains(each.argument()))
         .filter(each -> each.returnIndex() > reads.getLast().callIndex())
         .findFirst()
-        .ifPresent(
-            late ->
-                findings.undecided(
-                    "%s was not read after %s was acknowledged, so its loss would remain unseen; --workload set-full allows that"
-                        .formatted(key, show(late.argument()))));
+        .ifPresent(late ->
+            findings.undecided(
+                "%s was not read after %s was acknowledged, so its loss would remain unseen; --workload set-full allows that"
+                    .formatted(key, show(late.argument()))));
   }
 
   /** Returns the operations of each set. One in which nothing succeeded has nothing to lose. */

@@ -237,13 +237,11 @@ final class TestChecker {
     Map<Long, List<FaultEvent>> faults =
         history.faults().stream().collect(Collectors.groupingBy(FaultEvent::op));
     return faults.values().stream()
-        .anyMatch(
-            ends ->
-                during.stream()
-                    .anyMatch(
-                        test ->
-                            ends.getFirst().timeNanos() <= test.returnNanos()
-                                && ends.getLast().timeNanos() >= test.callNanos()));
+        .anyMatch(ends ->
+            during.stream()
+                .anyMatch(test ->
+                    ends.getFirst().timeNanos() <= test.returnNanos()
+                        && ends.getLast().timeNanos() >= test.callNanos()));
   }
 
   private static Stream<Operation> passed(List<Operation> tests) {

@@ -124,11 +124,10 @@ final class TransactionWorkload extends Workload {
         steps.stream()
             .limit(MAX_STEPS_SHOWN)
             .map(Values::elements)
-            .map(
-                parts ->
-                    isOk || !parts.contains(Transactions.READ)
-                        ? parts
-                        : parts.subList(0, Math.min(2, parts.size())))
+            .map(parts ->
+                isOk || !parts.contains(Transactions.READ)
+                    ? parts
+                    : parts.subList(0, Math.min(2, parts.size())))
             .map(parts -> parts.stream().map(Values::show).collect(Collectors.joining(" ")))
             .collect(
                 Collectors.joining(", ", " (", steps.size() > MAX_STEPS_SHOWN ? ", ...)" : ")"));
@@ -199,16 +198,15 @@ final class TransactionWorkload extends Workload {
 
     @Override
     public Optional<FinalState> finalState() {
-      return written.map(
-          all ->
-              new FinalState(
-                  LongStream.iterate(0, first -> first < pool.count(), first -> first + maxLength)
-                      .mapToObj(first -> new Request(TXN, table, readsFrom(first)))
-                      .toList(),
-                  TXN,
-                  (read, result) ->
-                      Optional.ofNullable(result)
-                          .filter(_ -> all.isUpToDate(Values.elements(read.argument()), result))));
+      return written.map(all ->
+          new FinalState(
+              LongStream.iterate(0, first -> first < pool.count(), first -> first + maxLength)
+                  .mapToObj(first -> new Request(TXN, table, readsFrom(first)))
+                  .toList(),
+              TXN,
+              (read, result) ->
+                  Optional.ofNullable(result)
+                      .filter(_ -> all.isUpToDate(Values.elements(read.argument()), result))));
     }
 
     private List<Object> readsFrom(long first) {

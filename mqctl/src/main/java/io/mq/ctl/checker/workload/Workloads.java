@@ -64,11 +64,10 @@ public final class Workloads {
     return known()
         .filter(each -> each.name().equalsIgnoreCase(name.replace('_', '-')))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "the workload is one of %s; got \"%s\"."
-                        .formatted(String.join(", ", names()), name)));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "the workload is one of %s; got \"%s\"."
+                    .formatted(String.join(", ", names()), name)));
   }
 
   private static Optional<Workload> of(History.Header header) {
@@ -131,9 +130,8 @@ public final class Workloads {
         .map(Operation::f)
         .filter(f -> history.header().version() > 1 && !known.contains(f))
         .findFirst()
-        .map(
-            f ->
-                "the workload %s has the operations %s; got \"%s\""
-                    .formatted(workload.name(), String.join(", ", known), f));
+        .map(f ->
+            "the workload %s has the operations %s; got \"%s\""
+                .formatted(workload.name(), String.join(", ", known), f));
   }
 }

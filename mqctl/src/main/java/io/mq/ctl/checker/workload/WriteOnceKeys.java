@@ -137,17 +137,14 @@ final class WriteOnceKeys {
     long endNanos = System.nanoTime() + FINAL_READS_NANOS;
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Session client : clients) {
-        threads.execute(
-            () -> {
-              int failures = 0;
-              for (int i = 0;
-                  i < keys.size()
-                      && failures < MAX_FAILED_READS
-                      && System.nanoTime() - endNanos < 0;
-                  i++) {
-                failures += read.test(client, keys.get(i)) ? 0 : 1;
-              }
-            });
+        threads.execute(() -> {
+          int failures = 0;
+          for (int i = 0;
+              i < keys.size() && failures < MAX_FAILED_READS && System.nanoTime() - endNanos < 0;
+              i++) {
+            failures += read.test(client, keys.get(i)) ? 0 : 1;
+          }
+        });
       }
     }
   }

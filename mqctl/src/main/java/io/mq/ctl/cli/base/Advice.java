@@ -23,15 +23,13 @@ final class Advice {
   static String forCluster(String message, String cluster) {
     return COMMAND
         .matcher(message)
-        .replaceAll(
-            found -> {
-              String rest = message.substring(found.end());
-              boolean isNamed =
-                  NAMED.matcher(rest).lookingAt()
-                      || (found.group().startsWith("mqctl cluster")
-                          && rest.matches("(?s) " + Pattern.quote(cluster) + "\\b.*"));
-              return Matcher.quoteReplacement(
-                  found.group() + (isNamed ? "" : " --cluster " + cluster));
-            });
+        .replaceAll(found -> {
+          String rest = message.substring(found.end());
+          boolean isNamed =
+              NAMED.matcher(rest).lookingAt()
+                  || (found.group().startsWith("mqctl cluster")
+                      && rest.matches("(?s) " + Pattern.quote(cluster) + "\\b.*"));
+          return Matcher.quoteReplacement(found.group() + (isNamed ? "" : " --cluster " + cluster));
+        });
   }
 }

@@ -132,11 +132,10 @@ public final class UnknownCommand {
 
   private List<String> synonyms(String word) {
     return Stream.of(SYNONYMS.getOrDefault(word, "").split(",", -1))
-        .flatMap(
-            synonym ->
-                synonym.contains(" ") && group.isEmpty()
-                    ? Stream.of(synonym)
-                    : named(commands, synonym).stream())
+        .flatMap(synonym ->
+            synonym.contains(" ") && group.isEmpty()
+                ? Stream.of(synonym)
+                : named(commands, synonym).stream())
         .toList();
   }
 

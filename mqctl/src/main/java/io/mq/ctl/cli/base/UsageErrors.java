@@ -36,10 +36,9 @@ final class UsageErrors {
     if (word.startsWith("-") && word.length() > 1) {
       boolean hasBegunCommand =
           command.positionalParameters().stream()
-              .anyMatch(
-                  it ->
-                      String.join(" ", it.description()).contains("after --")
-                          && !it.originalStringValues().isEmpty());
+              .anyMatch(it ->
+                  String.join(" ", it.description()).contains("after --")
+                      && !it.originalStringValues().isEmpty());
       List<String> options =
           command.options().stream()
               .filter(option -> !option.hidden())

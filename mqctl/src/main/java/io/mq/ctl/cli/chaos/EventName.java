@@ -18,9 +18,8 @@ final class EventName implements ITypeConverter<Event> {
         .filter(
             event -> event.toString().equals(name) || FaultNames.areSame(event.toString(), name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new TypeConversionException(
-                    "expected one of " + List.of(Event.values()) + "; got " + word));
+        .orElseThrow(() ->
+            new TypeConversionException(
+                "expected one of " + List.of(Event.values()) + "; got " + word));
   }
 }

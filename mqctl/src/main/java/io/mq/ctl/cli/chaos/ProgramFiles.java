@@ -68,11 +68,10 @@ final class ProgramFiles {
     Stream<Path> code =
         program.texts().stream()
             .filter(word -> word.startsWith("/") && new File(word).isFile())
-            .map(
-                word ->
-                    word.equals(program.command().getFirst())
-                        ? Path.of(word)
-                        : Path.of(word).getParent());
+            .map(word ->
+                word.equals(program.command().getFirst())
+                    ? Path.of(word)
+                    : Path.of(word).getParent());
     return Stream.concat(code, program.cwd().map(Path::of).stream()).map(Path::normalize);
   }
 

@@ -34,11 +34,10 @@ record Submissions(List<Path> files, List<Path> skipped) {
       }
       try (Stream<Path> all = Files.walk(path)) {
         List<Path> yaml =
-            all.filter(
-                    it ->
-                        it.toString().endsWith(".yaml")
-                            && Files.isRegularFile(it)
-                            && !isResult.test(it.getParent()))
+            all.filter(it ->
+                    it.toString().endsWith(".yaml")
+                        && Files.isRegularFile(it)
+                        && !isResult.test(it.getParent()))
                 .sorted()
                 .toList();
         List<Path> programs =

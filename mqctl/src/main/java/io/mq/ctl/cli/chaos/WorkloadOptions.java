@@ -84,11 +84,10 @@ final class WorkloadOptions {
 
   static Level level(String option, String name) {
     return Level.named(name)
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "%s must be one of %s; got \"%s\"."
-                        .formatted(option, String.join(", ", Level.names()), name)));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "%s must be one of %s; got \"%s\"."
+                    .formatted(option, String.join(", ", Level.names()), name)));
   }
 
   static boolean isOfTransactions(String workload) {

@@ -135,10 +135,9 @@ final class ClusterAttachCommand extends BaseCommand {
 
   private static AddressMapping mapping(String text) {
     return AddressMapping.parse(text)
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "--map must be HOST:PORT=HOST:PORT or HOST=HOST; got \"" + text + "\"."));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "--map must be HOST:PORT=HOST:PORT or HOST=HOST; got \"" + text + "\"."));
   }
 
   /** The files stay where they are, so that renewed ones count. */

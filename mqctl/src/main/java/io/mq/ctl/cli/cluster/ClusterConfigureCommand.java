@@ -66,17 +66,15 @@ final class ClusterConfigureCommand extends BaseCommand {
         files.write(Optional.ofNullable(rotation), Optional.ofNullable(backup));
     files
         .retireOthers()
-        .forEach(
-            (node, place) ->
-                note("%s is no longer in %s; its folder is now %s.".formatted(node, file, place)));
+        .forEach((node, place) ->
+            note("%s is no longer in %s; its folder is now %s.".formatted(node, file, place)));
     Table table = new Table("node", "url", "joins", "folder");
-    written.forEach(
-        each ->
-            table.add(
-                each.node().id().toString(),
-                each.node().clientUrl(),
-                each.joins(),
-                each.folder().toString()));
+    written.forEach(each ->
+        table.add(
+            each.node().id().toString(),
+            each.node().clientUrl(),
+            each.joins(),
+            each.folder().toString()));
     printer().rows(table);
     if (!servers.cluster().description().get(Fields.TOPICS).isEmpty()) {
       warn("topics is ignored for servers; create them with mqctl topic create.");

@@ -93,11 +93,10 @@ final class ClusterDownCommand extends BaseCommand implements Destructive {
   private boolean isMissing() {
     String name =
         clusterName()
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        "--if-exists needs the name of a cluster, as in mqctl cluster down default"
-                            + " --if-exists."));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    "--if-exists needs the name of a cluster, as in mqctl cluster down default"
+                        + " --if-exists."));
     return !context().clusters().home().folder(name).exists();
   }
 }

@@ -27,16 +27,15 @@ final class ClusterListCommand extends BaseCommand {
         new Table("cluster", "in_use", "nodes", "running", "folder", "host", "shared_url");
     for (ClusterFolder folder : home.folders()) {
       Host.load(folder)
-          .ifPresent(
-              state ->
-                  table.add(
-                      folder.name(),
-                      inUse.equals(folder.name()),
-                      state.nodes().size(),
-                      running(state),
-                      folder.path().toString(),
-                      Host.of(state).name(),
-                      state.sharedUrl().orElse(null)));
+          .ifPresent(state ->
+              table.add(
+                  folder.name(),
+                  inUse.equals(folder.name()),
+                  state.nodes().size(),
+                  running(state),
+                  folder.path().toString(),
+                  Host.of(state).name(),
+                  state.sharedUrl().orElse(null)));
     }
     printer().rows(table.optional("folder").fieldsFrom("shared_url"));
     return ExitCode.OK;

@@ -400,10 +400,9 @@ final class ClusterUpCommand extends BaseCommand {
     }
     context()
         .scriptCluster()
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "--temporary only works in a script (mqctl run FILE), or in the shell."))
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "--temporary only works in a script (mqctl run FILE), or in the shell."))
         .use(cluster);
   }
 
@@ -420,18 +419,16 @@ final class ClusterUpCommand extends BaseCommand {
 
   private NodeTiming timing() {
     return NodeTiming.withElectionTimeout(electionTimeout.millis())
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "--election-timeout must be 110ms to 10m; got " + electionTimeout + "."));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "--election-timeout must be 110ms to 10m; got " + electionTimeout + "."));
   }
 
   /** Without settings, a cluster keeps its size, and a new one has the default size. */
   private ClusterFile orPlain(Optional<ClusterFile> settings, String cluster) {
-    return settings.orElseGet(
-        () ->
-            ClusterFile.ofSize(
-                folder(cluster).read().map(it -> it.nodes().size()).orElse(Clusters.DEFAULT_SIZE)));
+    return settings.orElseGet(() ->
+        ClusterFile.ofSize(
+            folder(cluster).read().map(it -> it.nodes().size()).orElse(Clusters.DEFAULT_SIZE)));
   }
 
   private ClusterFolder folder(String cluster) {

@@ -77,9 +77,8 @@ public final class TlsCommand extends CommandGroup {
           state
               .credentials()
               .ca()
-              .orElseThrow(
-                  () ->
-                      ClusterException.usage("cluster " + state.name() + " has no CA of its own."));
+              .orElseThrow(() ->
+                  ClusterException.usage("cluster " + state.name() + " has no CA of its own."));
       if (isTable()) {
         out().println(ca);
       } else {

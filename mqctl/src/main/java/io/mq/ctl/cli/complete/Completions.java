@@ -173,11 +173,10 @@ public record Completions(CommandSpec root, Names names) {
       Map<String, RunState> states = names.states();
       nodes =
           nodes.stream()
-              .filter(
-                  node -> {
-                    RunState state = states.getOrDefault(node, RunState.UNKNOWN);
-                    return state == RunState.UNKNOWN || command.actsOn(state);
-                  })
+              .filter(node -> {
+                RunState state = states.getOrDefault(node, RunState.UNKNOWN);
+                return state == RunState.UNKNOWN || command.actsOn(state);
+              })
               .toList();
       // The other selectors are mostly for nodes that run.
       selectors = command.actsOn(RunState.RUNNING) ? selectors : List.of("all");
@@ -231,10 +230,8 @@ public record Completions(CommandSpec root, Names names) {
   private static List<Completion> options(CommandSpec command, List<String> before, String start) {
     return command.options().stream()
         .filter(option -> !option.hidden() && option.longestName().startsWith(start))
-        .filter(
-            option ->
-                option.isMultiValue()
-                    || before.stream().noneMatch(List.of(option.names())::contains))
+        .filter(option ->
+            option.isMultiValue() || before.stream().noneMatch(List.of(option.names())::contains))
         .map(option -> new Completion(option.longestName(), firstLine(option.description())))
         .sorted(Comparator.comparing(Completion::word))
         .toList();

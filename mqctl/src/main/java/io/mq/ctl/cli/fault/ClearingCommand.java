@@ -23,12 +23,11 @@ abstract class ClearingCommand extends BaseCommand {
     List<NodeId> down = inState(cluster, selected, RunState.DOWN);
     result
         .failed()
-        .forEach(
-            (node, why) -> {
-              if (!paused.contains(node) && !down.contains(node)) {
-                warn("cannot reach " + node + ": " + why + ".");
-              }
-            });
+        .forEach((node, why) -> {
+          if (!paused.contains(node) && !down.contains(node)) {
+            warn("cannot reach " + node + ": " + why + ".");
+          }
+        });
     if (!result.succeeded().isEmpty()) {
       noteCleared(cluster, result);
     }

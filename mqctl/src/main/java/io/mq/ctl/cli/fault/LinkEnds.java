@@ -30,10 +30,9 @@ final class LinkEnds {
   SortedSet<Link> links(Cluster cluster, NodeSelector selectors, boolean blocked) {
     List<NodeId> named = selectors.reserve(peers);
     List<NodeId> ends = new ArrayList<>(named.isEmpty() ? cluster.state().nodeIds() : named);
-    selectors.only(
-        it ->
-            ends.stream()
-                .anyMatch(end -> !end.equals(it) && Faults.blocks(cluster, it, end) == blocked));
+    selectors.only(it ->
+        ends.stream()
+            .anyMatch(end -> !end.equals(it) && Faults.blocks(cluster, it, end) == blocked));
     List<NodeId> first = selectors.resolve(List.of(node));
     ends.clear(); // The peers are picked by their links to the first node.
     ends.addAll(first);

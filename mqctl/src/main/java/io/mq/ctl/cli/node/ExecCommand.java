@@ -109,14 +109,13 @@ public final class ExecCommand extends BaseCommand implements IExitCodeGenerator
   private static Thread copy(Reader from, PrintWriter to) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try (from) {
-                from.transferTo(to);
-              } catch (IOException e) {
-                // The command has been killed.
-              }
-            });
+        .start(() -> {
+          try (from) {
+            from.transferTo(to);
+          } catch (IOException e) {
+            // The command has been killed.
+          }
+        });
   }
 
   @Override

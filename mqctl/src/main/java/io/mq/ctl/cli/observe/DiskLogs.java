@@ -44,18 +44,16 @@ final class DiskLogs {
       for (NodeId node : silent) {
         String data = cluster.folder().dataFolder(node).toAbsolutePath().toString();
         if (mqnode.dataFolders().contains(data)) {
-          threads.execute(
-              () -> {
-                try {
-                  logs.put(node, read(mqnode, data));
-                  if (logs.get(node).last().isEmpty()) {
-                    warnings.put(
-                        node, "the log of " + node + " is damaged, so its end is unknown.");
-                  }
-                } catch (IOException | ClusterException e) {
-                  warnings.put(node, "cannot read the disk of " + node + ": " + e.getMessage());
-                }
-              });
+          threads.execute(() -> {
+            try {
+              logs.put(node, read(mqnode, data));
+              if (logs.get(node).last().isEmpty()) {
+                warnings.put(node, "the log of " + node + " is damaged, so its end is unknown.");
+              }
+            } catch (IOException | ClusterException e) {
+              warnings.put(node, "cannot read the disk of " + node + ": " + e.getMessage());
+            }
+          });
         }
       }
     }

@@ -75,10 +75,9 @@ public final class DoctorCommand extends BaseCommand {
         settings
             .program()
             .filter(other -> !other.isSystem())
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        file + " names no program with the RRMQ API in its field command."));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    file + " names no program with the RRMQ API in its field command."));
     return ProgramChecks.run(context().clusters(), settings, program);
   }
 

@@ -80,13 +80,12 @@ public final class EventsCommand extends BaseCommand {
         return ExitCode.OK;
       }
       Timeline.Past past =
-          timeline.follow(
-              event -> {
-                if (isShown.test(event)) {
-                  print(event, words);
-                  out().flush();
-                }
-              });
+          timeline.follow(event -> {
+            if (isShown.test(event)) {
+              print(event, words);
+              out().flush();
+            }
+          });
       past.gaps().stream().flatMap(String::lines).forEach(this::note);
       // Wait for Ctrl-C, which ends the process or, in a shell, interrupts this thread.
       var _ = whileRead(new CountDownLatch(1)::await);

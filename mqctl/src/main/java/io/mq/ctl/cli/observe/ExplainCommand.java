@@ -66,11 +66,10 @@ public final class ExplainCommand extends BaseCommand {
     return health.nodes().stream()
         .filter(node -> node.condition() == NodeHealth.Condition.DOWN)
         .map(NodeHealth::node)
-        .filter(
-            node ->
-                node.servesAdminApi()
-                    ? node.hasData() && isEmpty(folder.dataFolder(node.id()))
-                    : !MemberStatus.of(folder, node.id()).mayRun())
+        .filter(node ->
+            node.servesAdminApi()
+                ? node.hasData() && isEmpty(folder.dataFolder(node.id()))
+                : !MemberStatus.of(folder, node.id()).mayRun())
         .map(NodeRecord::id)
         .collect(Collectors.toSet());
   }

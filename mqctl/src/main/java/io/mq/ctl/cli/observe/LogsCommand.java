@@ -117,12 +117,11 @@ public final class LogsCommand extends BaseCommand {
         lookedNanos = System.nanoTime();
       }
       SequencedMap<String, List<String>> added = new LinkedHashMap<>();
-      sources.replaceAll(
-          (name, source) -> {
-            NodeLog.Lines next = source.log().follow(source.offset());
-            added.put(name, shown(next.text().lines().toList()));
-            return new Source(source.log(), next.end());
-          });
+      sources.replaceAll((name, source) -> {
+        NodeLog.Lines next = source.log().follow(source.offset());
+        added.put(name, shown(next.text().lines().toList()));
+        return new Source(source.log(), next.end());
+      });
       print(added);
       if (added.values().stream().allMatch(List::isEmpty)) {
         Threads.sleep(POLL_MILLIS);

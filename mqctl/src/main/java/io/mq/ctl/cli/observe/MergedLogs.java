@@ -33,11 +33,10 @@ final class MergedLogs {
   /** A line without a time, such as one of a stack trace, stays right behind its predecessor. */
   static List<Entry> of(SequencedMap<String, List<String>> logs) {
     List<Deque<Entry>> pending = new ArrayList<>();
-    logs.forEach(
-        (node, lines) ->
-            pending.add(
-                new ArrayDeque<>(
-                    lines.stream().map(line -> new Entry(node, line, time(line))).toList())));
+    logs.forEach((node, lines) ->
+        pending.add(
+            new ArrayDeque<>(
+                lines.stream().map(line -> new Entry(node, line, time(line))).toList())));
     pending.removeIf(Deque::isEmpty);
     List<Entry> merged = new ArrayList<>();
     while (!pending.isEmpty()) {

@@ -167,11 +167,10 @@ final class SideBySide {
   private String cell(Part log, long index, int room) {
     return log.at(index)
         .map(entry -> "t" + entry.term() + " " + entry.command() + content(entry, room))
-        .map(
-            text ->
-                log.commit()
-                    .map(commit -> index <= commit ? text : "(" + text + ")")
-                    .orElse("[" + text + "]"))
+        .map(text ->
+            log.commit()
+                .map(commit -> index <= commit ? text : "(" + text + ")")
+                .orElse("[" + text + "]"))
         .map(text -> logs.differs(index) ? "*" + text : text)
         .orElse(index <= log.excerpt().after() ? "snapshot" : log.last().isPresent() ? "-" : "?");
   }
@@ -196,10 +195,8 @@ final class SideBySide {
   List<String> legend() {
     List<String> parts = new ArrayList<>();
     if (logs.logs()
-        .anyMatch(
-            log ->
-                logs.indexes()
-                    .anyMatch(i -> i > log.commit().orElse(i) && log.at(i).isPresent()))) {
+        .anyMatch(log ->
+            logs.indexes().anyMatch(i -> i > log.commit().orElse(i) && log.at(i).isPresent()))) {
       parts.add("( ) not committed on this node");
     }
     if (logs.logs().anyMatch(Part::isFromDisk)) {

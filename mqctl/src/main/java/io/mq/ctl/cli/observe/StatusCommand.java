@@ -127,10 +127,9 @@ public final class StatusCommand extends BaseCommand {
     List<String> addresses =
         ids.stream()
             .map(state::node)
-            .map(
-                node ->
-                    node.host()
-                        + (Containers.of(state, node.id()).isPresent() ? "" : ":" + node.port()))
+            .map(node ->
+                node.host()
+                    + (Containers.of(state, node.id()).isPresent() ? "" : ":" + node.port()))
             .toList();
     return table.with("service", names).with("address", addresses).only(columns);
   }

@@ -82,11 +82,10 @@ public final class WatchCommand extends BaseCommand {
   private boolean printFrame(Probe probe) {
     if (isTable()) {
       Optional<List<String>> lines = probe.lines(style().columns().getAsInt(), FRAME_LINES);
-      lines.ifPresent(
-          frame -> {
-            frame.forEach(out()::println);
-            out().println();
-          });
+      lines.ifPresent(frame -> {
+        frame.forEach(out()::println);
+        out().println();
+      });
       out().flush();
       return lines.isPresent();
     }

@@ -114,11 +114,10 @@ final class Columns {
     String words =
         COMMAND
             .matcher(words(text))
-            .replaceAll(
-                found ->
-                    isProse(found.group(), width)
-                        ? Matcher.quoteReplacement(found.group())
-                        : "_".repeat(found.group().length()));
+            .replaceAll(found ->
+                isProse(found.group(), width)
+                    ? Matcher.quoteReplacement(found.group())
+                    : "_".repeat(found.group().length()));
     return wrap(text, words, width);
   }
 

@@ -137,16 +137,15 @@ public abstract class Printer {
     @Override
     public void record(Map<String, Object> record) {
       int start = record.keySet().stream().mapToInt(String::length).max().orElse(0) + GAP.length();
-      record.forEach(
-          (name, value) -> {
-            Line line = new Line();
-            line.add(heading(name), name.length(), 0);
-            for (String part : Columns.wrap(text(value), style.columns().getAsInt() - start)) {
-              int width = TextWidth.of(part);
-              line.add(part, width, leftEnough(start, width));
-            }
-            line.end();
-          });
+      record.forEach((name, value) -> {
+        Line line = new Line();
+        line.add(heading(name), name.length(), 0);
+        for (String part : Columns.wrap(text(value), style.columns().getAsInt() - start)) {
+          int width = TextWidth.of(part);
+          line.add(part, width, leftEnough(start, width));
+        }
+        line.end();
+      });
     }
 
     @Override

@@ -63,11 +63,8 @@ public final class StandardStream extends PrintWriter {
   /** Breaks lines at spaces, as a terminal would not. Indented ones quote a log or a file. */
   static String wrapped(String message, int columns) {
     return Stream.of(message.split("\n", -1))
-        .flatMap(
-            line ->
-                line.startsWith(" ")
-                    ? Stream.of(line)
-                    : Columns.wrapSentence(line, columns).stream())
+        .flatMap(line ->
+            line.startsWith(" ") ? Stream.of(line) : Columns.wrapSentence(line, columns).stream())
         .collect(Collectors.joining("\n"));
   }
 

@@ -230,12 +230,11 @@ abstract class BenchmarkCommand extends BaseCommand {
       beginWait(cluster(), "the leader");
     }
     Outcome<Boolean> created =
-        patiently(
-            () -> {
-              Outcome<Boolean> outcome = session.createTopic(topic);
-              mayHaveTopic |= !(outcome instanceof Outcome.Refused);
-              return outcome;
-            });
+        patiently(() -> {
+          Outcome<Boolean> outcome = session.createTopic(topic);
+          mayHaveTopic |= !(outcome instanceof Outcome.Refused);
+          return outcome;
+        });
     endWait();
     if (!isRefused(created, ErrorCode.TOPIC_EXISTS)) {
       RequestException.require(created);

@@ -159,11 +159,10 @@ abstract class ClientCommand extends BaseCommand {
       beginRequest();
       return run(session);
     } catch (RequestException e) {
-      throw e.suggesting(
-          () ->
-              session.topicNames() instanceof Outcome.Done<List<String>>(List<String> names)
-                  ? names
-                  : List.of());
+      throw e.suggesting(() ->
+          session.topicNames() instanceof Outcome.Done<List<String>>(List<String> names)
+              ? names
+              : List.of());
     } finally {
       client.onAttempt(null);
     }

@@ -207,9 +207,8 @@ abstract class ReceiveCommand extends ClientCommand {
   /** Removes messages. Returns false if some may be delivered again. */
   final boolean acknowledge(MqSession session, List<LeasedBytes> messages) {
     return batches(messages).stream()
-        .allMatch(
-            batch ->
-                session.acknowledge(topic, batch).equals(new Outcome.Done<>(List.<String>of())));
+        .allMatch(batch ->
+            session.acknowledge(topic, batch).equals(new Outcome.Done<>(List.<String>of())));
   }
 
   /** Extends leases. If this fails, the messages may be delivered again. */

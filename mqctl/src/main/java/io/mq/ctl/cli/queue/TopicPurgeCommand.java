@@ -21,11 +21,10 @@ final class TopicPurgeCommand extends ClientCommand implements Destructive {
   @Override
   ExitCode run(MqSession session) {
     for (String topic : topics) {
-      change(
-          () -> {
-            long removed = RequestException.require(topic, session.purge(topic));
-            note("Removed " + count(removed, "message") + " from " + topic + ".");
-          });
+      change(() -> {
+        long removed = RequestException.require(topic, session.purge(topic));
+        note("Removed " + count(removed, "message") + " from " + topic + ".");
+      });
     }
     return ExitCode.OK;
   }

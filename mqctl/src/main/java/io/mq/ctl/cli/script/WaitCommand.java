@@ -44,10 +44,9 @@ public final class WaitCommand extends BaseCommand {
                 POLL_MILLIS,
                 timeout.millis(),
                 () -> cluster.health().leader().filter(cluster::servesReads))
-            .orElseThrow(
-                () ->
-                    ClusterException.unreachable(
-                        "timed out after " + timeout + " waiting for a leader."));
+            .orElseThrow(() ->
+                ClusterException.unreachable(
+                    "timed out after " + timeout + " waiting for a leader."));
     note(leader.id() + " leads term " + leader.term() + ".");
     return ExitCode.OK;
   }

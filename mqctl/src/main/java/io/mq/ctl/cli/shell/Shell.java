@@ -114,13 +114,12 @@ public final class Shell {
           "this entry has several lines, so nothing was done; enter them one by one.");
     }
     Pitfalls.operator(text)
-        .ifPresent(
-            word -> {
-              throw new ScriptException(
-                  "this shell has no pipes, redirections or lists, so nothing was done.\n"
-                      + "Run the line in your system's shell, or quote \"%s\" if it is text."
-                          .formatted(word));
-            });
+        .ifPresent(word -> {
+          throw new ScriptException(
+              "this shell has no pipes, redirections or lists, so nothing was done.\n"
+                  + "Run the line in your system's shell, or quote \"%s\" if it is text."
+                      .formatted(word));
+        });
     Pitfalls.changesOfMessages(text).forEach(warning -> err.println("mqctl: " + warning));
     err.flush();
   }

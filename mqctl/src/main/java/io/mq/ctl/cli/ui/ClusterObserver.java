@@ -206,12 +206,11 @@ final class ClusterObserver implements AutoCloseable {
         .filter(summary -> summary.id().isEmpty())
         .map(FaultSummary::remainingMillis)
         .min(Long::compare)
-        .or(
-            () ->
-                all.stream()
-                    .filter(fault -> fault.spec().effect() instanceof Effect.NetworkEffect)
-                    .map(FaultView::remainingMillis)
-                    .min(Long::compare))
+        .or(() ->
+            all.stream()
+                .filter(fault -> fault.spec().effect() instanceof Effect.NetworkEffect)
+                .map(FaultView::remainingMillis)
+                .min(Long::compare))
         .or(() -> all.stream().map(FaultView::remainingMillis).min(Long::compare))
         .orElse(0L);
   }

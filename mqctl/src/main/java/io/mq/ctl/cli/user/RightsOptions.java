@@ -69,10 +69,9 @@ final class RightsOptions {
       throw ClusterException.usage("--%s \"%s\" %s.".formatted(right.word(), text, mistake.get()));
     }
     return UsersFile.topics(text)
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "--%s must be %s; got \"%s\"."
-                        .formatted(right.word(), UsersFile.TOPICS_RULE, text)));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "--%s must be %s; got \"%s\"."
+                    .formatted(right.word(), UsersFile.TOPICS_RULE, text)));
   }
 }

@@ -31,9 +31,8 @@ final class UserGrantCommand extends UsersFileCommand {
         name,
         user -> {
           Map<Right, List<String>> all = new EnumMap<>(user.topics());
-          granted.forEach(
-              (right, more) ->
-                  all.put(right, Stream.concat(all.get(right).stream(), more.stream()).toList()));
+          granted.forEach((right, more) ->
+              all.put(right, Stream.concat(all.get(right).stream(), more.stream()).toList()));
           return new User(name, user.secret(), user.previousSecret(), all);
         });
     note("Changed the rights of " + name + ".");

@@ -38,22 +38,21 @@ final class UserRevokeCommand extends UsersFileCommand {
 
   private User without(User user, Map<Right, List<String>> revoked) {
     Map<Right, List<String>> left = new EnumMap<>(user.topics());
-    revoked.forEach(
-        (right, topics) -> {
-          List<String> held = user.topics().get(right);
-          List<String> kept = held.stream().filter(each -> !topics.contains(each)).toList();
-          for (String topic : topics) {
-            if (!held.contains(topic)) {
-              throw ClusterException.failed(
-                  "user %s was not granted %s on %s; mqctl user list shows its rights."
-                      .formatted(name, right.word(), topic));
-            }
-            kept.stream()
-                .filter(other -> User.covers(other, topic) || User.covers(topic, other))
-                .forEach(other -> warn(name + " keeps " + right.word() + " on " + other + "."));
-          }
-          left.put(right, kept);
-        });
+    revoked.forEach((right, topics) -> {
+      List<String> held = user.topics().get(right);
+      List<String> kept = held.stream().filter(each -> !topics.contains(each)).toList();
+      for (String topic : topics) {
+        if (!held.contains(topic)) {
+          throw ClusterException.failed(
+              "user %s was not granted %s on %s; mqctl user list shows its rights."
+                  .formatted(name, right.word(), topic));
+        }
+        kept.stream()
+            .filter(other -> User.covers(other, topic) || User.covers(topic, other))
+            .forEach(other -> warn(name + " keeps " + right.word() + " on " + other + "."));
+      }
+      left.put(right, kept);
+    });
     return new User(name, user.secret(), user.previousSecret(), left);
   }
 }

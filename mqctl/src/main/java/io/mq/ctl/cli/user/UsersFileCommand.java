@@ -32,12 +32,11 @@ abstract class UsersFileCommand extends BaseCommand {
     return cluster
         .folder()
         .usersFile(cluster.state())
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    ("cluster %s has no file of users on this machine; name one with --file, or"
-                            + " give a local cluster users with mqctl cluster up --users.")
-                        .formatted(cluster.folder().name())));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                ("cluster %s has no file of users on this machine; name one with --file, or"
+                        + " give a local cluster users with mqctl cluster up --users.")
+                    .formatted(cluster.folder().name())));
   }
 
   List<User> users() throws ConfigException {
@@ -78,10 +77,9 @@ abstract class UsersFileCommand extends BaseCommand {
     return users.stream()
         .filter(user -> user.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ClusterException.failed(
-                    "there is no user " + name + "; mqctl user list shows all users."));
+        .orElseThrow(() ->
+            ClusterException.failed(
+                "there is no user " + name + "; mqctl user list shows all users."));
   }
 
   /** Prints nothing but the secret by default, so that a script can put it into a variable. */

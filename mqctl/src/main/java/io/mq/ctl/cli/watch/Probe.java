@@ -83,14 +83,13 @@ public final class Probe implements AutoCloseable {
     this.name = cluster.folder().name();
     this.timeline = cluster.timeline();
     Digest digest = new Digest(Vocabulary.of(cluster.state()));
-    timeline.follow(
-        event -> {
-          if (digest.shows(event)) {
-            remember(event);
-            listener.accept(event);
-            news.release();
-          }
-        });
+    timeline.follow(event -> {
+      if (digest.shows(event)) {
+        remember(event);
+        listener.accept(event);
+        news.release();
+      }
+    });
     poll();
     this.thread = Threads.daemon("watch-probe", this::run);
   }
@@ -136,19 +135,18 @@ public final class Probe implements AutoCloseable {
     String clock =
         DateTimeFormatter.ISO_LOCAL_TIME.format(
             LocalTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS));
-    return found.map(
-        last ->
-            new Snapshot(
-                name,
-                last.words(),
-                clock,
-                last.health(),
-                new Connections(last.health().nodes(), last.faults()),
-                last.traffic(),
-                events(),
-                scrolledBack,
-                selected,
-                message));
+    return found.map(last ->
+        new Snapshot(
+            name,
+            last.words(),
+            clock,
+            last.health(),
+            new Connections(last.health().nodes(), last.faults()),
+            last.traffic(),
+            events(),
+            scrolledBack,
+            selected,
+            message));
   }
 
   /** Returns the nodes; empty once the cluster is removed. */
@@ -167,26 +165,24 @@ public final class Probe implements AutoCloseable {
   /** Returns the current frame as plain text; empty once the cluster is removed. */
   public Optional<List<String>> lines(int width, int height) {
     return snapshot(Optional.empty(), 0, "")
-        .map(
-            snapshot ->
-                Frame.of(snapshot, Math.min(width, PLAIN_WIDTH), height).stream()
-                    .map(line -> line.toString().stripTrailing())
-                    .toList());
+        .map(snapshot ->
+            Frame.of(snapshot, Math.min(width, PLAIN_WIDTH), height).stream()
+                .map(line -> line.toString().stripTrailing())
+                .toList());
   }
 
   /** Returns the current figures of the whole cluster; empty once it is removed. */
   public Optional<Map<String, Object>> properties() {
-    return found.map(
-        last -> {
-          Optional<NodeHealth> leader = last.health().leader();
-          Map<String, Object> properties = new LinkedHashMap<>();
-          properties.put("cluster", name);
-          properties.put("leader", leader.map(node -> node.id().toString()).orElse(null));
-          properties.put("term", leader.map(NodeHealth::term).orElse(null));
-          properties.put("puts_per_s", Traffic.last(last.traffic().puts()));
-          properties.put("gets_per_s", Traffic.last(last.traffic().gets()));
-          return properties;
-        });
+    return found.map(last -> {
+      Optional<NodeHealth> leader = last.health().leader();
+      Map<String, Object> properties = new LinkedHashMap<>();
+      properties.put("cluster", name);
+      properties.put("leader", leader.map(node -> node.id().toString()).orElse(null));
+      properties.put("term", leader.map(NodeHealth::term).orElse(null));
+      properties.put("puts_per_s", Traffic.last(last.traffic().puts()));
+      properties.put("gets_per_s", Traffic.last(last.traffic().gets()));
+      return properties;
+    });
   }
 
   @Override

@@ -207,15 +207,14 @@ public final class WatchScreen {
   private void settle() {
     running
         .filter(Future::isDone)
-        .ifPresent(
-            done -> {
-              message =
-                  switch (done.state()) {
-                    case SUCCESS -> done.resultNow();
-                    case FAILED -> "" + done.exceptionNow().getMessage();
-                    case CANCELLED, RUNNING -> "";
-                  };
-              running = Optional.empty();
-            });
+        .ifPresent(done -> {
+          message =
+              switch (done.state()) {
+                case SUCCESS -> done.resultNow();
+                case FAILED -> "" + done.exceptionNow().getMessage();
+                case CANCELLED, RUNNING -> "";
+              };
+          running = Optional.empty();
+        });
   }
 }

@@ -48,13 +48,11 @@ public final class AccessFindings {
       node.state()
           .flatMap(AdminState::users)
           .map(AdminState.Users::error)
-          .map(
-              error ->
-                  "%s of cluster %s keeps its previous users: %s"
-                      .formatted(node.id(), cluster.name(), error))
-          .ifPresent(
-              found ->
-                  findings.add(new Finding(found, "correct the file before the node restarts")));
+          .map(error ->
+              "%s of cluster %s keeps its previous users: %s"
+                  .formatted(node.id(), cluster.name(), error))
+          .ifPresent(found ->
+              findings.add(new Finding(found, "correct the file before the node restarts")));
     }
     return findings;
   }

@@ -118,13 +118,12 @@ public record NodeHealth(
     state
         .map(AdminState::slowForceMillis)
         .filter(millis -> millis > 0)
-        .ifPresent(
-            millis ->
-                findings.add(
-                    ("The disk of %s takes %s ms for an fsync, too long for elections: replace it,"
-                            + " or if it is always that slow, set timing.electionMaxMillis to %s or"
-                            + " more on all nodes.")
-                        .formatted(id(), millis, millis)));
+        .ifPresent(millis ->
+            findings.add(
+                ("The disk of %s takes %s ms for an fsync, too long for elections: replace it,"
+                        + " or if it is always that slow, set timing.electionMaxMillis to %s or"
+                        + " more on all nodes.")
+                    .formatted(id(), millis, millis)));
     state
         .map(AdminState::divergence)
         .ifPresent(finding -> findings.add("%s has diverged: %s.".formatted(id(), finding)));
@@ -136,11 +135,10 @@ public record NodeHealth(
     }
     state
         .map(AdminState::damage)
-        .ifPresent(
-            damage ->
-                findings.add(
-                    "%s has lost data and does not vote until a leader has repaired it: %s."
-                        .formatted(id(), damage)));
+        .ifPresent(damage ->
+            findings.add(
+                "%s has lost data and does not vote until a leader has repaired it: %s."
+                    .formatted(id(), damage)));
     for (String damage : state.map(AdminState::damagedFiles).orElse(List.of())) {
       findings.add(
           "%s has a damaged file, which it repairs from its memory or from another node: %s."
@@ -148,11 +146,10 @@ public record NodeHealth(
     }
     state
         .map(AdminState::repairedDamage)
-        .ifPresent(
-            damage ->
-                findings.add(
-                    "%s has repaired damage since it started, so check its disk: %s."
-                        .formatted(id(), damage)));
+        .ifPresent(damage ->
+            findings.add(
+                "%s has repaired damage since it started, so check its disk: %s."
+                    .formatted(id(), damage)));
     return findings;
   }
 

@@ -66,14 +66,13 @@ public final class NodeSelector {
 
   /** Picks only among the nodes whose processes a command acts on. */
   public NodeSelector forCommand(ActsOn command) {
-    return only(
-        id ->
-            switch (condition(id)) {
-              case UP, SILENT -> command.actsOn(RunState.RUNNING);
-              case PAUSED -> command.actsOn(RunState.PAUSED);
-              case DOWN -> command.actsOn(RunState.DOWN);
-              case UNREACHABLE -> true;
-            });
+    return only(id ->
+        switch (condition(id)) {
+          case UP, SILENT -> command.actsOn(RunState.RUNNING);
+          case PAUSED -> command.actsOn(RunState.PAUSED);
+          case DOWN -> command.actsOn(RunState.DOWN);
+          case UNREACHABLE -> true;
+        });
   }
 
   /** Makes this selector accept the names that a function turns into nodes, such as n1,n2. */
@@ -170,11 +169,10 @@ public final class NodeSelector {
   private NodeId node(String word) {
     NodeId id =
         NodeId.parseFromZero(word)
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        "a node is n1, n2, ... or one of %s; got \"%s\"."
-                            .formatted(String.join(", ", WORDS), word)));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    "a node is n1, n2, ... or one of %s; got \"%s\"."
+                        .formatted(String.join(", ", WORDS), word)));
     if (!all.contains(id)) {
       throw ClusterException.usage(
           "there is no node " + id + ", only " + ClusterState.names(all) + ".");
@@ -189,11 +187,10 @@ public final class NodeSelector {
   private List<NodeId> minority() {
     List<NodeId> nodes = new ArrayList<>(all);
     Optional<NodeId> leader = status().leader().map(NodeStatus::id);
-    leader.ifPresent(
-        id -> {
-          nodes.remove(id);
-          nodes.addFirst(id);
-        });
+    leader.ifPresent(id -> {
+      nodes.remove(id);
+      nodes.addFirst(id);
+    });
     return nodes.subList(0, (nodes.size() - 1) / 2);
   }
 

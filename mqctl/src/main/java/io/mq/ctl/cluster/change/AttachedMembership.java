@@ -100,13 +100,12 @@ final class AttachedMembership extends NodeByNodeMembership {
         there
             .filter(found -> found.record().id().number() > state.lastNumber())
             .map(found -> requireJoining(found, state))
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        ("cluster %s is attached, so start the successor of %s yourself: at the"
-                                + " same address, with the name n%d, --join and an empty data"
-                                + " directory; then run this command again.")
-                            .formatted(state.name(), old.id(), state.lastNumber() + 1)));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    ("cluster %s is attached, so start the successor of %s yourself: at the"
+                            + " same address, with the name n%d, --join and an empty data"
+                            + " directory; then run this command again.")
+                        .formatted(state.name(), old.id(), state.lastNumber() + 1)));
     MembershipChange change = change();
     change.removeMembers(List.of(old.id()));
     change.admit(List.of(successor));

@@ -154,10 +154,9 @@ public final class Attacher {
             : Optional.of(
                 "%s:%d does not answer: %s"
                     .formatted(record.ip(), record.internalPort(), node.trouble()));
-    trouble.ifPresent(
-        reason ->
-            warnings.accept(
-                "%s at %s; if it is behind a tunnel or a port mapping, attach again with --map."
-                    .formatted(node.id(), reason)));
+    trouble.ifPresent(reason ->
+        warnings.accept(
+            "%s at %s; if it is behind a tunnel or a port mapping, attach again with --map."
+                .formatted(node.id(), reason)));
   }
 }

@@ -116,11 +116,10 @@ public final class HelmInstall {
           known
               .flatMap(ClusterState::release)
               .filter(place::isAt)
-              .orElseThrow(
-                  () ->
-                      ClusterException.usage(
-                          "cluster %s exists, but not in %s; choose another --name."
-                              .formatted(place.name(), place.place())));
+              .orElseThrow(() ->
+                  ClusterException.usage(
+                      "cluster %s exists, but not in %s; choose another --name."
+                          .formatted(place.name(), place.place())));
     }
     ReleaseStatus status = known.isPresent() ? Pods.of(place).refresh() : Pods.look(place);
     if (!place.uid().isEmpty() && status.isGone()) {

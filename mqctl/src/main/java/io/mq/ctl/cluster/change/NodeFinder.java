@@ -54,11 +54,10 @@ final class NodeFinder {
   Address address(String url) {
     Address address =
         Address.ofUrl(url)
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        "expected a URL such as https://mq1.example:5001, without a path; got \"%s\"."
-                            .formatted(url)));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    "expected a URL such as https://mq1.example:5001, without a path; got \"%s\"."
+                        .formatted(url)));
     if (!url.startsWith(scheme())) {
       throw ClusterException.usage(
           "all URLs of the cluster must begin with %s; got \"%s\".".formatted(scheme(), url));

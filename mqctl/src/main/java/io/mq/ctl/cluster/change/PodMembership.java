@@ -176,11 +176,10 @@ final class PodMembership implements MemberChanges {
     }
     List<NodeId> removed =
         new ArrayList<>(
-            removeMembers(
-                (ordinal, node) ->
-                    replaced.contains(node)
-                        || (!isVoter(node)
-                            && (ordinal >= size || occupant(ordinal) instanceof Occupant.Empty))));
+            removeMembers((ordinal, node) ->
+                replaced.contains(node)
+                    || (!isVoter(node)
+                        && (ordinal >= size || occupant(ordinal) instanceof Occupant.Empty))));
     // Vacant pods are filled first, so that there are never fewer voters than necessary.
     addPods(size);
     nameVolumes(awaitVacantPods(size));
@@ -331,10 +330,9 @@ final class PodMembership implements MemberChanges {
               } catch (IOException e) {
                 // The pod closes its port when it has a name, perhaps before the response is sent.
                 return Optional.of(name)
-                    .filter(
-                        _ ->
-                            occupant(ordinal) instanceof Occupant.Node node
-                                && node.id().toString().equals(name.node()));
+                    .filter(_ ->
+                        occupant(ordinal) instanceof Occupant.Node node
+                            && node.id().toString().equals(name.node()));
               }
             });
   }
@@ -362,10 +360,9 @@ final class PodMembership implements MemberChanges {
   private <T> T await(Supplier<String> what, Supplier<Optional<T>> source) {
     long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     return Threads.poll(POLL_MILLIS, leftMillis, source)
-        .orElseThrow(
-            () ->
-                ClusterException.unknown(
-                    "timed out waiting for %s; run the same command again to continue."
-                        .formatted(what.get())));
+        .orElseThrow(() ->
+            ClusterException.unknown(
+                "timed out waiting for %s; run the same command again to continue."
+                    .formatted(what.get())));
   }
 }

@@ -75,11 +75,10 @@ public final class PodRestore {
     progress.note("Waiting for the pods.");
     List<String> volumes =
         Threads.poll(POLL_MILLIS, timeoutMillis, this::emptyVolumes)
-            .orElseThrow(
-                () ->
-                    ClusterException.unreachable(
-                        "timed out after %s ms waiting for %s\nRun the same command again to continue."
-                            .formatted(timeoutMillis, trouble)));
+            .orElseThrow(() ->
+                ClusterException.unreachable(
+                    "timed out after %s ms waiting for %s\nRun the same command again to continue."
+                        .formatted(timeoutMillis, trouble)));
     if (volumes.size() < nodes.size()) {
       if (hasBegun(source)) {
         return;

@@ -48,11 +48,10 @@ public final class PodRotation {
         cluster
             .state()
             .release()
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        "cluster %s is not on Kubernetes; docs/operating/security.md says how to rotate its secrets."
-                            .formatted(cluster.folder().name())));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    "cluster %s is not on Kubernetes; docs/operating/security.md says how to rotate its secrets."
+                        .formatted(cluster.folder().name())));
     var _ = cluster.currentState();
     try (ClusterLock _ = ClusterLock.take(cluster.folder())) {
       new PodRotation(cluster, release, timeoutMillis).rotate(progress);

@@ -53,15 +53,14 @@ final class PodStart {
   /** Returns the nodes of a new cluster, which stand in until a node tells the real ones. */
   static List<NodeRecord> firstNodes(PodAddress first, int size) {
     return IntStream.range(0, size)
-        .mapToObj(
-            ordinal ->
-                new NodeRecord(
-                        new NodeId(ordinal + 1),
-                        first.sibling(ordinal).host(),
-                        Pods.CLIENT_PORT,
-                        Pods.INTERNAL_PORT,
-                        Optional.empty())
-                    .withSecure(true))
+        .mapToObj(ordinal ->
+            new NodeRecord(
+                    new NodeId(ordinal + 1),
+                    first.sibling(ordinal).host(),
+                    Pods.CLIENT_PORT,
+                    Pods.INTERNAL_PORT,
+                    Optional.empty())
+                .withSecure(true))
         .toList();
   }
 

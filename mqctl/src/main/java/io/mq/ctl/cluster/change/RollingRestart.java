@@ -163,17 +163,15 @@ public record RollingRestart(
                     .map(NodeStatus.State::commitIndex));
     long applied =
         target
-            .flatMap(
-                index ->
-                    Threads.poll(
-                        POLL_MILLIS,
-                        timeoutMillis,
-                        () -> Optional.of(applied(node)).filter(now -> now >= index)))
-            .orElseThrow(
-                () ->
-                    ClusterException.unreachable(
-                        "%s did not catch up within %s ms; the remaining nodes were not restarted."
-                            .formatted(node, timeoutMillis)));
+            .flatMap(index ->
+                Threads.poll(
+                    POLL_MILLIS,
+                    timeoutMillis,
+                    () -> Optional.of(applied(node)).filter(now -> now >= index)))
+            .orElseThrow(() ->
+                ClusterException.unreachable(
+                    "%s did not catch up within %s ms; the remaining nodes were not restarted."
+                        .formatted(node, timeoutMillis)));
     progress.node(node, "has caught up at index " + applied);
   }
 

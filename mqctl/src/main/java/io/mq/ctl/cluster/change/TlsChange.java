@@ -114,20 +114,18 @@ public final class TlsChange {
           .forEach(node -> node.tls().ifPresent(tls -> before.put(node.id(), tls)));
       Optional<CertificateAuthority> next =
           withCa ? Optional.of(CertificateAuthority.create(state.name())) : Optional.empty();
-      next.ifPresent(
-          ca -> {
-            files.trust(ca);
-            await(before, "trusts the new CA", (_, now) -> now.authorities().contains(ca.name()));
-            files.signWith(ca);
-          });
+      next.ifPresent(ca -> {
+        files.trust(ca);
+        await(before, "trusts the new CA", (_, now) -> now.authorities().contains(ca.name()));
+        files.signWith(ca);
+      });
       state.nodes().forEach(node -> files.issue(state, node));
       files.clients().forEach(files::issueClient);
       await(before, "uses its new certificate", (old, now) -> !now.serial().equals(old.serial()));
-      next.ifPresent(
-          ca -> {
-            files.trustOnly(ca);
-            await(before, "trusts only the new CA", (_, now) -> now.authorities().size() == 1);
-          });
+      next.ifPresent(ca -> {
+        files.trustOnly(ca);
+        await(before, "trusts only the new CA", (_, now) -> now.authorities().size() == 1);
+      });
     }
   }
 
@@ -135,21 +133,18 @@ public final class TlsChange {
       Map<NodeId, AdminState.Tls> before,
       String what,
       BiPredicate<AdminState.Tls, AdminState.Tls> isDone) {
-    before.forEach(
-        (id, old) -> {
-          if (!Threads.await(
-              POLL_MILLIS,
-              timeoutMillis,
-              () -> tlsOf(id).filter(now -> isDone.test(old, now)).isPresent())) {
-            throw ClusterException.unreachable(
-                "timed out waiting until %s %s (%s); run the command again."
-                    .formatted(
-                        id,
-                        what,
-                        tlsOf(id).map(AdminState.Tls::problem).orElse("see mqctl status")));
-          }
-          progress.node(id, what);
-        });
+    before.forEach((id, old) -> {
+      if (!Threads.await(
+          POLL_MILLIS,
+          timeoutMillis,
+          () -> tlsOf(id).filter(now -> isDone.test(old, now)).isPresent())) {
+        throw ClusterException.unreachable(
+            "timed out waiting until %s %s (%s); run the command again."
+                .formatted(
+                    id, what, tlsOf(id).map(AdminState.Tls::problem).orElse("see mqctl status")));
+      }
+      progress.node(id, what);
+    });
   }
 
   private Optional<AdminState.Tls> tlsOf(NodeId id) {

@@ -144,10 +144,9 @@ final class BuildContext {
           entries.stream().filter(isOurs).forEach(found::add);
           entries.stream()
               .filter(isOurs.negate().and(File::isDirectory))
-              .filter(
-                  entry ->
-                      !Files.isSymbolicLink(entry.toPath())
-                          && !entry.getName().matches("[.]git|node_modules"))
+              .filter(entry ->
+                  !Files.isSymbolicLink(entry.toPath())
+                      && !entry.getName().matches("[.]git|node_modules"))
               .forEach(next::add);
         }
       }

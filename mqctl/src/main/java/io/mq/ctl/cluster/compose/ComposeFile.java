@@ -164,11 +164,10 @@ public final class ComposeFile {
       Stream.of(".override.yaml", ".override.yml")
           .map(end -> file.resolveSibling(name.substring(0, name.indexOf('.')) + end))
           .filter(Files::exists)
-          .forEach(
-              override ->
-                  warnings.accept(
-                      "as with docker compose -f, %1$s is not read; to use it, add -f %1$s."
-                          .formatted(override)));
+          .forEach(override ->
+              warnings.accept(
+                  "as with docker compose -f, %1$s is not read; to use it, add -f %1$s."
+                      .formatted(override)));
     }
   }
 

@@ -90,10 +90,9 @@ record Images(Tools tools, Consumer<String> progress) {
       throw ClusterException.failed("cannot pull %s: %s.".formatted(name, e.getMessage()));
     }
     return (pull.isSuccess() ? inspect(PODMAN, withRegistry(name)) : Optional.<Found>empty())
-        .orElseThrow(
-            () ->
-                ClusterException.failed(
-                    missing + ", and podman cannot pull it:" + Tools.lastLines(pull)));
+        .orElseThrow(() ->
+            ClusterException.failed(
+                missing + ", and podman cannot pull it:" + Tools.lastLines(pull)));
   }
 
   /** A compose file means Docker Hub by a short name, where podman would ask or refuse. */
@@ -132,16 +131,11 @@ record Images(Tools tools, Consumer<String> progress) {
               : Optional.empty();
       Optional<String> context = Optional.of(Values.text(build, "context", "."));
       return built
-          .map(
-              it ->
-                  new Found(new Image(it.image().engine(), it.image().id(), context), it.details()))
-          .orElseThrow(
-              () ->
-                  ClusterException.failed(
-                      "podman cannot build the image of "
-                          + service
-                          + ":"
-                          + Tools.lastLines(podman)));
+          .map(it ->
+              new Found(new Image(it.image().engine(), it.image().id(), context), it.details()))
+          .orElseThrow(() ->
+              ClusterException.failed(
+                  "podman cannot build the image of " + service + ":" + Tools.lastLines(podman)));
     } catch (IOException e) {
       throw ClusterException.failed(
           "cannot build the image of %s: %s.".formatted(service, e.getMessage()));

@@ -256,11 +256,10 @@ final class Keys {
   private void allow(ConfigValue object, String allowed) throws ConfigException {
     object
         .fields()
-        .forEach(
-            (key, value) -> {
-              if (!words(allowed).contains(key) && !key.startsWith("x-")) {
-                unsupported.add(value.path());
-              }
-            });
+        .forEach((key, value) -> {
+          if (!words(allowed).contains(key) && !key.startsWith("x-")) {
+            unsupported.add(value.path());
+          }
+        });
   }
 }

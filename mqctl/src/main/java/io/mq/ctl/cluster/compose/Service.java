@@ -313,9 +313,8 @@ record Service(String name, ConfigValue keys) {
       options.add("--shm-size=" + shared);
     }
     // Podman would fill a tmpfs from the image.
-    inMemory.forEach(
-        folder ->
-            options.add("--tmpfs=" + folder + (folder.contains(":") ? "," : ":") + "notmpcopyup"));
+    inMemory.forEach(folder ->
+        options.add("--tmpfs=" + folder + (folder.contains(":") ? "," : ":") + "notmpcopyup"));
     if (Values.texts(keys, "security_opt").stream()
         .anyMatch(option -> option.matches("no-new-privileges([:=]true)?"))) {
       options.add("--security-opt=no-new-privileges");

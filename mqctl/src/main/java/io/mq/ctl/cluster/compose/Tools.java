@@ -81,11 +81,10 @@ public final class Tools {
    */
   private Optional<List<String>> findCompose() {
     return Stream.of(List.of("docker-compose"), List.of("docker", "compose"))
-        .filter(
-            words -> {
-              Result version = run(SHORT, words, "version", "--short");
-              return version.isSuccess() && !version.output().startsWith("1.");
-            })
+        .filter(words -> {
+          Result version = run(SHORT, words, "version", "--short");
+          return version.isSuccess() && !version.output().startsWith("1.");
+        })
         .findFirst();
   }
 

@@ -124,12 +124,11 @@ final class Translation {
     for (Service service : services) {
       service
           .conditions()
-          .forEach(
-              (name, condition) -> {
-                if (condition.equals("service_completed_successfully")) {
-                  roles.replace(name, Role.JOB);
-                }
-              });
+          .forEach((name, condition) -> {
+            if (condition.equals("service_completed_successfully")) {
+              roles.replace(name, Role.JOB);
+            }
+          });
     }
     extension.tests().ifPresent(name -> roles.replace(name, Role.TESTS));
   }
@@ -269,10 +268,9 @@ final class Translation {
   private long healthyMillis(Container container) {
     return container
         .health()
-        .map(
-            check ->
-                check.startPeriodMillis()
-                    + check.retries() * Math.min(check.intervalMillis(), MAX_START_MILLIS))
+        .map(check ->
+            check.startPeriodMillis()
+                + check.retries() * Math.min(check.intervalMillis(), MAX_START_MILLIS))
         .orElse(0L);
   }
 

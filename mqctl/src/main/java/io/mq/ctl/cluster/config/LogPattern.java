@@ -150,10 +150,9 @@ public final class LogPattern {
   private static boolean matchesAnyLine(LogPattern pattern)
       throws ExecutionException, InterruptedException, TimeoutException {
     FutureTask<Boolean> probe =
-        new FutureTask<>(
-            () ->
-                pattern.find("").isPresent()
-                    || (pattern.find("a").isPresent() && pattern.find("0").isPresent()));
+        new FutureTask<>(() ->
+            pattern.find("").isPresent()
+                || (pattern.find("a").isPresent() && pattern.find("0").isPresent()));
     Thread.ofPlatform().daemon().name("pattern").start(probe);
     return probe.get(PROBE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }

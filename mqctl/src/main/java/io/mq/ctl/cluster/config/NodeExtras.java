@@ -57,12 +57,11 @@ public record NodeExtras(List<String> names, List<String> command) {
 
   private static Object write(Map<NodeId, NodeExtras> nodes) {
     Map<String, Object> written = new LinkedHashMap<>();
-    nodes.forEach(
-        (id, node) -> {
-          Map<String, Object> fields = Json.object("names", node.names, "command", node.command);
-          fields.values().removeIf(List.of()::equals);
-          written.put(id.toString(), fields);
-        });
+    nodes.forEach((id, node) -> {
+      Map<String, Object> fields = Json.object("names", node.names, "command", node.command);
+      fields.values().removeIf(List.of()::equals);
+      written.put(id.toString(), fields);
+    });
     return written;
   }
 

@@ -131,15 +131,13 @@ final class ClusterChecks {
     cluster
         .program()
         .filter(program -> !SidecarProcess.isRunning(program))
-        .ifPresent(
-            program -> {
-              pinned.add(
-                  new Pinned(cluster.name(), "the sidecar", LOOPBACK, program.controlPort()));
-              for (ProgramState.Proxy proxy : program.proxies()) {
-                String ip = cluster.isSandboxed() ? LOOPBACK : cluster.node(proxy.to()).ip();
-                pinned.add(new Pinned(cluster.name(), "the sidecar", ip, proxy.port()));
-              }
-            });
+        .ifPresent(program -> {
+          pinned.add(new Pinned(cluster.name(), "the sidecar", LOOPBACK, program.controlPort()));
+          for (ProgramState.Proxy proxy : program.proxies()) {
+            String ip = cluster.isSandboxed() ? LOOPBACK : cluster.node(proxy.to()).ip();
+            pinned.add(new Pinned(cluster.name(), "the sidecar", ip, proxy.port()));
+          }
+        });
     return pinned;
   }
 

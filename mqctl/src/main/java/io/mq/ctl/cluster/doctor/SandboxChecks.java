@@ -41,10 +41,9 @@ public final class SandboxChecks {
     Level level = isNeeded ? Level.PROBLEM : Level.WARNING;
     return CheckResult.orOk(
         missing.stream()
-            .map(
-                each ->
-                    new CheckResult(
-                        "compose", level, "compose files need " + each.what(), each.remedy()))
+            .map(each ->
+                new CheckResult(
+                    "compose", level, "compose files need " + each.what(), each.remedy()))
             .toList(),
         "compose",
         "Docker Compose, podman and a range of user ids are there");

@@ -69,13 +69,12 @@ public record Actions(ClusterFolder folder, boolean isExpiry) {
   static List<NodeEvent> exits(NodeId node, List<ExitFile.End> ends) {
     return ends.stream()
         .filter(end -> end.code().isPresent())
-        .map(
-            end ->
-                event(
-                    Instant.ofEpochMilli(end.atMillis()),
-                    node,
-                    EventFeed.PROCESS,
-                    "exits with code " + end.code().getAsInt()))
+        .map(end ->
+            event(
+                Instant.ofEpochMilli(end.atMillis()),
+                node,
+                EventFeed.PROCESS,
+                "exits with code " + end.code().getAsInt()))
         .toList();
   }
 

@@ -96,14 +96,13 @@ public final class Timeline implements AutoCloseable {
       for (NodeRecord node : state.nodes()) {
         // The port of a stopped mqnode may belong to another cluster by now.
         if (!node.servesAdminApi() || Host.of(state).isAlive(node)) {
-          threads.execute(
-              () -> {
-                try {
-                  answers.put(node.id(), admin.events(node));
-                } catch (IOException e) {
-                  // The gaps name it.
-                }
-              });
+          threads.execute(() -> {
+            try {
+              answers.put(node.id(), admin.events(node));
+            } catch (IOException e) {
+              // The gaps name it.
+            }
+          });
         }
       }
     }

@@ -20,9 +20,8 @@ public final class Connections {
   public Connections(List<NodeHealth> nodes, Map<NodeId, List<FaultView>> faults) {
     nodes.stream()
         .filter(NodeHealth::answers)
-        .forEach(
-            node ->
-                answering.put(node.id(), node.state().map(AdminState::links).orElse(List.of())));
+        .forEach(node ->
+            answering.put(node.id(), node.state().map(AdminState::links).orElse(List.of())));
     this.faults = faults;
   }
 

@@ -128,12 +128,11 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
               Comparator.comparing((AdminState state) -> state.divergence() == null)
                   .thenComparingLong(AdminState::term)
                   .thenComparingLong(AdminState::commitIndex))
-          .ifPresent(
-              state ->
-                  state.members().stream()
-                      .filter(member -> "voter".equals(member.suffrage()))
-                      .flatMap(member -> NodeId.parse(member.node()).stream())
-                      .forEach(voters::add));
+          .ifPresent(state ->
+              state.members().stream()
+                  .filter(member -> "voter".equals(member.suffrage()))
+                  .flatMap(member -> NodeId.parse(member.node()).stream())
+                  .forEach(voters::add));
       if (voters.isEmpty()) {
         voters.addAll(health.ids());
       }
@@ -394,12 +393,11 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
             .filter(peer -> peer.node().equals(link.peer()) && !link.outgoing())
             .flatMap(peer -> peerUrl(peer, peer.node()).stream())
             .filter(actual -> expected.isPresent() && !expected.get().equals(actual))
-            .forEach(
-                actual ->
-                    reasons.add(
-                        ("%s expects %s at %s, but it is at %s: correct that in the configuration"
-                                + " file of %1$s, and restart %1$s.")
-                            .formatted(node.node(), link.peer(), expected.get(), actual)));
+            .forEach(actual ->
+                reasons.add(
+                    ("%s expects %s at %s, but it is at %s: correct that in the configuration"
+                            + " file of %1$s, and restart %1$s.")
+                        .formatted(node.node(), link.peer(), expected.get(), actual)));
       }
     }
 
@@ -436,12 +434,11 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
             .max(
                 Comparator.comparingLong(AdminState::lastTerm)
                     .thenComparingLong(AdminState::lastIndex))
-            .ifPresent(
-                state ->
-                    reasons.add(
-                        ("%s has the most complete log (term %s, index %s); only nodes whose log is"
-                                + " at least as complete as those of a majority can win.")
-                            .formatted(state.node(), state.lastTerm(), state.lastIndex())));
+            .ifPresent(state ->
+                reasons.add(
+                    ("%s has the most complete log (term %s, index %s); only nodes whose log is"
+                            + " at least as complete as those of a majority can win.")
+                        .formatted(state.node(), state.lastTerm(), state.lastIndex())));
       }
     }
 

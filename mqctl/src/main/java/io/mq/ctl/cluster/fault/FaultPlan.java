@@ -95,17 +95,15 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
       }
     }
     TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();
-    outgoing.forEach(
-        (node, peers) -> {
-          // One fault does for both directions if they have the same peers.
-          Direction direction = incoming.remove(node, peers) ? Direction.BOTH : Direction.OUT;
-          specs.put(node, new ArrayList<>(List.of(spec(effect, direction, peers, options))));
-        });
-    incoming.forEach(
-        (node, peers) ->
-            specs
-                .computeIfAbsent(node, _ -> new ArrayList<>())
-                .add(spec(effect, Direction.IN, peers, options)));
+    outgoing.forEach((node, peers) -> {
+      // One fault does for both directions if they have the same peers.
+      Direction direction = incoming.remove(node, peers) ? Direction.BOTH : Direction.OUT;
+      specs.put(node, new ArrayList<>(List.of(spec(effect, direction, peers, options))));
+    });
+    incoming.forEach((node, peers) ->
+        specs
+            .computeIfAbsent(node, _ -> new ArrayList<>())
+            .add(spec(effect, Direction.IN, peers, options)));
     return new FaultPlan(specs);
   }
 
@@ -135,10 +133,9 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
    */
   public List<String> directions(Collection<NodeId> nodes, boolean cut) {
     SortedSet<Link> links = Link.between(nodes, nodes, true);
-    links.removeIf(
-        link ->
-            !affects(link.from(), Direction.OUT, link.to(), cut)
-                && !affects(link.to(), Direction.IN, link.from(), cut));
+    links.removeIf(link ->
+        !affects(link.from(), Direction.OUT, link.to(), cut)
+            && !affects(link.to(), Direction.IN, link.from(), cut));
     return links.stream().map(link -> link.from() + ">" + link.to()).toList();
   }
 
@@ -154,14 +151,12 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
    */
   public List<NodeId> missing(Set<NodeId> failed) {
     return failed.stream()
-        .filter(
-            node ->
-                specs.get(node).stream()
-                    .anyMatch(
-                        spec ->
-                            !(spec.effect() instanceof Block)
-                                || spec.peers().contains(NodeId.CLIENT)
-                                || !Collections.disjoint(spec.peers(), failed)))
+        .filter(node ->
+            specs.get(node).stream()
+                .anyMatch(spec ->
+                    !(spec.effect() instanceof Block)
+                        || spec.peers().contains(NodeId.CLIENT)
+                        || !Collections.disjoint(spec.peers(), failed)))
         .toList();
   }
 }

@@ -83,23 +83,22 @@ public record FaultSummary(
     List<Cut> cuts = new ArrayList<>();
     List<FaultSummary> others = new ArrayList<>();
     new TreeMap<>(faults)
-        .forEach(
-            (node, active) -> {
-              for (FaultView fault : active) {
-                Cut cut = Cut.of(node, fault, all);
-                if (fault.spec().cutsAllTraffic() && !cut.links.isEmpty()) {
-                  cuts.add(cut);
-                } else {
-                  others.add(
-                      new FaultSummary(
-                          node + ": " + describe(fault.spec(), all.size()),
-                          false,
-                          fault.remainingMillis(),
-                          fault.evidence(),
-                          Optional.of(fault.id())));
-                }
-              }
-            });
+        .forEach((node, active) -> {
+          for (FaultView fault : active) {
+            Cut cut = Cut.of(node, fault, all);
+            if (fault.spec().cutsAllTraffic() && !cut.links.isEmpty()) {
+              cuts.add(cut);
+            } else {
+              others.add(
+                  new FaultSummary(
+                      node + ": " + describe(fault.spec(), all.size()),
+                      false,
+                      fault.remainingMillis(),
+                      fault.evidence(),
+                      Optional.of(fault.id())));
+            }
+          }
+        });
     Map<Link, Long> blockedMillis = new TreeMap<>();
     for (Cut cut : cuts) {
       cut.links.forEach(link -> blockedMillis.merge(link, cut.fault.remainingMillis(), Math::max));

@@ -88,18 +88,15 @@ public final class Faults implements AutoCloseable {
   private List<String> describe(FaultPlan plan) {
     Map<NodeId, List<FaultView>> planned = new TreeMap<>();
     plan.specs()
-        .forEach(
-            (node, specs) ->
-                planned.put(
-                    node,
-                    specs.stream().map(it -> new FaultView("", it, it.leaseMillis())).toList()));
+        .forEach((node, specs) ->
+            planned.put(
+                node, specs.stream().map(it -> new FaultView("", it, it.leaseMillis())).toList()));
     return FaultSummary.of(planned, cluster.get().nodeIds()).stream()
-        .map(
-            fault ->
-                (fault.id().isPresent() ? "inject " : "")
-                    + fault.text()
-                    + " for "
-                    + Durations.exact(fault.remainingMillis()))
+        .map(fault ->
+            (fault.id().isPresent() ? "inject " : "")
+                + fault.text()
+                + " for "
+                + Durations.exact(fault.remainingMillis()))
         .toList();
   }
 
@@ -247,17 +244,16 @@ public final class Faults implements AutoCloseable {
     Set<NodeId> refused = new ConcurrentSkipListSet<>();
     try (ExecutorService threads = CallThreads.open()) {
       for (NodeRecord node : nodes) {
-        threads.execute(
-            () -> {
-              try {
-                succeeded.put(node.id(), call.on(node));
-              } catch (AdminClient.RefusedException e) {
-                failed.put(node.id(), e.getMessage());
-                refused.add(node.id());
-              } catch (IOException e) {
-                failed.put(node.id(), e.getMessage());
-              }
-            });
+        threads.execute(() -> {
+          try {
+            succeeded.put(node.id(), call.on(node));
+          } catch (AdminClient.RefusedException e) {
+            failed.put(node.id(), e.getMessage());
+            refused.add(node.id());
+          } catch (IOException e) {
+            failed.put(node.id(), e.getMessage());
+          }
+        });
       }
     }
     return new Outcome(succeeded, failed, refused);

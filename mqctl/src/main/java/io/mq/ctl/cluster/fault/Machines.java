@@ -70,11 +70,10 @@ public final class Machines {
   public Optional<String> takeLoss() {
     Optional<String> service = emptied.stream().findFirst();
     emptied.clear();
-    return service.map(
-        name ->
-            ("%s has no volume, so it came back without its files; give it one, or write"
-                    + " x-mq.data.%1$s: [] if the system must survive that")
-                .formatted(name));
+    return service.map(name ->
+        ("%s has no volume, so it came back without its files; give it one, or write"
+                + " x-mq.data.%1$s: [] if the system must survive that")
+            .formatted(name));
   }
 
   /** Returns what the nodes have sent each other, if the sidecar tells. */

@@ -85,10 +85,9 @@ public final class ProgramDisks extends Disks {
   protected DiskRecord recordOf(NodeId node, long sinceMillis) {
     DiskRecord record = SupervisorClient.record(state, node, sinceMillis);
     if (Containers.of(state, node)
-        .filter(
-            each ->
-                each.data() == Container.Data.NONE
-                    || each.data() == Container.Data.UNKNOWN_AND_LEFT_ALONE)
+        .filter(each ->
+            each.data() == Container.Data.NONE
+                || each.data() == Container.Data.UNKNOWN_AND_LEFT_ALONE)
         .isPresent()) {
       return record.withoutOutsideFiles();
     }

@@ -156,13 +156,12 @@ final class ContainerSettings {
         writeOnce(place, mount.source());
         mount
             .access()
-            .ifPresent(
-                given ->
-                    access.addAll(
-                        List.of(
-                            given.uid() + ":" + given.gid(),
-                            Integer.toOctalString(given.mode()),
-                            place.toString())));
+            .ifPresent(given ->
+                access.addAll(
+                    List.of(
+                        given.uid() + ":" + given.gid(),
+                        Integer.toOctalString(given.mode()),
+                        place.toString())));
       }
     }
     create.add("--volume=" + source + ":" + mount.target() + options);

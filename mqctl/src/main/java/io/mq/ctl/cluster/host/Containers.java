@@ -110,15 +110,11 @@ public record Containers(ClusterFolder folder, ClusterState state) {
     return state
         .program()
         .map(ProgramState::program)
-        .flatMap(
-            program ->
-                Optional.of(program.names(node).getFirst())
-                    .filter(
-                        name ->
-                            state.nodeIds().stream()
-                                    .filter(id -> program.names(id).contains(name))
-                                    .count()
-                                == 1))
+        .flatMap(program ->
+            Optional.of(program.names(node).getFirst())
+                .filter(name ->
+                    state.nodeIds().stream().filter(id -> program.names(id).contains(name)).count()
+                        == 1))
         .orElse(node.toString());
   }
 

@@ -138,11 +138,10 @@ public record Copies(ClusterFolder folder, ClusterState state, Path data) {
     state.nodeIds().forEach(node -> own.add(LocalFiles.realPath(folder.dataFolder(node))));
     FileTree tree =
         FileTree.of(original, own)
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        "cannot copy %s for the nodes: it holds more than %s; use {folder} to name it in place."
-                            .formatted(original, FileTree.LIMITS)));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    "cannot copy %s for the nodes: it holds more than %s; use {folder} to name it in place."
+                        .formatted(original, FileTree.LIMITS)));
     if (tree.entries().isEmpty()) {
       throw ClusterException.failed(
           "cannot copy %s for the nodes: it is missing, or cannot be read.".formatted(original));
@@ -168,13 +167,12 @@ public record Copies(ClusterFolder folder, ClusterState state, Path data) {
   private static String fingerprint(FileTree tree) {
     StringBuilder text = new StringBuilder();
     tree.entries()
-        .forEach(
-            (path, file) -> {
-              if (!path.toString().contains("__pycache__")) {
-                text.append(path).append('\0');
-                text.append(file.isDirectory() ? "" : FileStamps.of(file));
-              }
-            });
+        .forEach((path, file) -> {
+          if (!path.toString().contains("__pycache__")) {
+            text.append(path).append('\0');
+            text.append(file.isDirectory() ? "" : FileStamps.of(file));
+          }
+        });
     return FileStamps.digest(text.toString());
   }
 }

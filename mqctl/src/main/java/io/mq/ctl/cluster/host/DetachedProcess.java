@@ -65,10 +65,8 @@ enum DetachedProcess {
       }
       return ProcessHandle.of(readPid(builder.start()))
           .flatMap(LocalProcess::of)
-          .orElseThrow(
-              () ->
-                  ClusterException.exited(
-                      name + " exited immediately; its output is in " + log + "."));
+          .orElseThrow(() ->
+              ClusterException.exited(name + " exited immediately; its output is in " + log + "."));
     } catch (IOException e) {
       throw ClusterException.failed("cannot start " + command.getFirst() + ": " + e.getMessage());
     }

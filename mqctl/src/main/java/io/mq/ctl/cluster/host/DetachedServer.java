@@ -90,9 +90,8 @@ public final class DetachedServer {
         .map(Optional::get)
         .filter(process -> Sockets.variables(folder(process)).contains(mark))
         .reduce((_, older) -> older)
-        .or(
-            () ->
-                Optional.of(listener).filter(_ -> worksIn(listener, folder.dataFolder(node.id()))));
+        .or(() ->
+            Optional.of(listener).filter(_ -> worksIn(listener, folder.dataFolder(node.id()))));
   }
 
   /** Returns the value of {@link #MARK}. */

@@ -91,10 +91,9 @@ public final class KeptSidecar implements AutoCloseable {
     }
     ProcessIdentity identity =
         ChildProcess.of(running.orElseThrow().process())
-            .orElseThrow(
-                () ->
-                    ClusterException.exited(
-                        "the sidecar exited immediately; its output is in " + log + "."))
+            .orElseThrow(() ->
+                ClusterException.exited(
+                    "the sidecar exited immediately; its output is in " + log + "."))
             .identity();
     SERVING.put(folder.path(), this);
     order(Json.quote(folder.sidecarConfigFile().toAbsolutePath().toString()));

@@ -41,31 +41,29 @@ public final class Needs {
     NodeUser.of(program).ifPresent(_ -> needs.putAll(NodeUser.NEEDS));
     needs.keySet().removeIf(name -> name.startsWith(IMPORT));
     List<String> path = List.of(environment.getOrDefault("PATH", "").split(":"));
-    needs.forEach(
-        (name, advice) -> {
-          boolean isInstalled =
-              name.contains("/")
-                  ? Files.exists(Path.of(name))
-                  : path.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
-          if (!isInstalled) {
-            String problem = name.contains("/") ? " does not exist; " : " is not installed; ";
-            throw ClusterException.failed(name + problem + advice + ".");
-          }
-        });
+    needs.forEach((name, advice) -> {
+      boolean isInstalled =
+          name.contains("/")
+              ? Files.exists(Path.of(name))
+              : path.stream().anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
+      if (!isInstalled) {
+        String problem = name.contains("/") ? " does not exist; " : " is not installed; ";
+        throw ClusterException.failed(name + problem + advice + ".");
+      }
+    });
   }
 
   /** Rejects a program whose Python cannot import a module, wherever that may be installed. */
   public static void requireModules(OtherProgram program) {
     program
         .needs()
-        .forEach(
-            (name, advice) -> {
-              if (name.startsWith(IMPORT)
-                  && !canImport(program, name.substring(IMPORT.length()).strip())) {
-                throw ClusterException.failed(
-                    python(program) + " cannot " + name + "; " + advice + ".");
-              }
-            });
+        .forEach((name, advice) -> {
+          if (name.startsWith(IMPORT)
+              && !canImport(program, name.substring(IMPORT.length()).strip())) {
+            throw ClusterException.failed(
+                python(program) + " cannot " + name + "; " + advice + ".");
+          }
+        });
   }
 
   /** Returns the Python of the client, else that of the nodes: a machine may have several. */

@@ -218,10 +218,9 @@ public interface NodeProgram {
         String peer = program.description().get(Fields.PEER);
         List<String> peers =
             state.nodes().stream()
-                .filter(
-                    each ->
-                        each.id().equals(node.id())
-                            || MemberStatus.of(folder, each.id()) != MemberStatus.REMOVED)
+                .filter(each ->
+                    each.id().equals(node.id())
+                        || MemberStatus.of(folder, each.id()) != MemberStatus.REMOVED)
                 .map(each -> OtherProgram.fill(peer, address(state, each)))
                 .toList();
         values.put("peers", String.join(",", peers));
@@ -299,9 +298,8 @@ public interface NodeProgram {
         variables.putIfAbsent("TMPDIR", "/tmp");
         variables.putIfAbsent("XDG_RUNTIME_DIR", "/run");
         NodeUser.inSandbox(program)
-            .ifPresent(
-                user ->
-                    List.of("USER", "LOGNAME").forEach(name -> variables.putIfAbsent(name, user)));
+            .ifPresent(user ->
+                List.of("USER", "LOGNAME").forEach(name -> variables.putIfAbsent(name, user)));
       }
       if (program.isSystem()) {
         variables.put(SidecarConfig.NODE_VARIABLE, node.id().toString());

@@ -43,11 +43,9 @@ public final class PortOwners {
   static Optional<Owner> find(int port) {
     return Sockets.listeners(port)
         .findFirst()
-        .map(
-            process ->
-                new Owner(
-                    Long.parseLong(process.getFileName().toString()),
-                    List.of(
-                        String.join(" ", Sockets.lines(process.resolve("cmdline"))).split("\0"))));
+        .map(process ->
+            new Owner(
+                Long.parseLong(process.getFileName().toString()),
+                List.of(String.join(" ", Sockets.lines(process.resolve("cmdline"))).split("\0"))));
   }
 }

@@ -79,14 +79,13 @@ final class SandboxFiles {
     Containers files = new Containers(folder, state);
     for (NodeId id : state.nodeIds()) {
       Containers.of(state, id)
-          .ifPresent(
-              container ->
-                  names.add(
-                      new Names(
-                          id,
-                          Containers.names(state, id),
-                          files.stopped(id).toString(),
-                          container.usesDns())));
+          .ifPresent(container ->
+              names.add(
+                  new Names(
+                      id,
+                      Containers.names(state, id),
+                      files.stopped(id).toString(),
+                      container.usesDns())));
     }
     return names;
   }

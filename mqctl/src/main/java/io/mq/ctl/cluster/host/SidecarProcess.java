@@ -121,13 +121,12 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
         state.adminToken(),
         program.controlPort(),
         state.nodes().stream()
-            .map(
-                node ->
-                    new SidecarConfig.Node(
-                        node.id(),
-                        node.clientUrl(),
-                        folder.nodeFolder(node.id()).toString(),
-                        probes(node)))
+            .map(node ->
+                new SidecarConfig.Node(
+                    node.id(),
+                    node.clientUrl(),
+                    folder.nodeFolder(node.id()).toString(),
+                    probes(node)))
             .toList(),
         noNetworkFaults.isPresent() || state.isSandboxed()
             ? List.of()
@@ -150,13 +149,12 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
     return state
         .description()
         .find(Fields.READY)
-        .map(
-            ready ->
-                new NodeProbes(
-                    node.host(),
-                    probe(ready, node),
-                    probe(state.description().get(Fields.LEADER), node),
-                    Inside.onClients(folder, state, ready).size() - ready.size()));
+        .map(ready ->
+            new NodeProbes(
+                node.host(),
+                probe(ready, node),
+                probe(state.description().get(Fields.LEADER), node),
+                Inside.onClients(folder, state, ready).size() - ready.size()));
   }
 
   private List<String> probe(List<String> words, NodeRecord node) {

@@ -76,14 +76,13 @@ public final class SupervisorClient {
       return ProcessHandle.of(ask(state, node.id(), "POST", "start").number("pid"))
           .flatMap(LocalProcess::of)
           .map(LocalProcess::identity)
-          .orElseThrow(
-              () ->
-                  ClusterException.exited(
-                      node.id()
-                          + " exited immediately. The end of "
-                          + log
-                          + ":\n  "
-                          + String.join("\n  ", new NodeLog(log).tail(0, LOG_LINES))));
+          .orElseThrow(() ->
+              ClusterException.exited(
+                  node.id()
+                      + " exited immediately. The end of "
+                      + log
+                      + ":\n  "
+                      + String.join("\n  ", new NodeLog(log).tail(0, LOG_LINES))));
     } catch (IOException e) {
       throw failed("start", node.id(), e);
     }

@@ -106,11 +106,10 @@ public record HelmHistory(HelmRelease release) {
   static String align(String manifest, String objectName, int size) {
     return Stream.of(manifest.split("(?m)^(?=---$)"))
         .filter(object -> !is(object, "Secret", objectName + "-(cluster|tls|users)"))
-        .map(
-            object ->
-                is(object, "(StatefulSet|ConfigMap)", objectName)
-                    ? object.replaceFirst("(?m)^(  replicas: |  nodes: \")[0-9]+", "$1" + size)
-                    : object)
+        .map(object ->
+            is(object, "(StatefulSet|ConfigMap)", objectName)
+                ? object.replaceFirst("(?m)^(  replicas: |  nodes: \")[0-9]+", "$1" + size)
+                : object)
         .collect(Collectors.joining());
   }
 

@@ -68,10 +68,9 @@ public final class Pods {
   /** Returns the ordinal of a node's pod. */
   public static int ordinal(NodeRecord node) {
     return PodAddress.parse(node.ip())
-        .orElseThrow(
-            () ->
-                ClusterException.failed(
-                    node.id() + " has the address " + node.ip() + ", which is not that of a pod."))
+        .orElseThrow(() ->
+            ClusterException.failed(
+                node.id() + " has the address " + node.ip() + ", which is not that of a pod."))
         .ordinal();
   }
 
@@ -120,12 +119,11 @@ public final class Pods {
                 .formatted(release.name(), release.place(), release.name()));
       }
       // A tunnel to a pod whose machine has died would never notice.
-      tunnels.forEach(
-          (to, tunnel) -> {
-            if (status != null && !uid(status, to.ordinal()).equals(uid(now, to.ordinal()))) {
-              tunnel.close();
-            }
-          });
+      tunnels.forEach((to, tunnel) -> {
+        if (status != null && !uid(status, to.ordinal()).equals(uid(now, to.ordinal()))) {
+          tunnel.close();
+        }
+      });
       status = now;
       failure = null;
       return now;
@@ -147,11 +145,10 @@ public final class Pods {
   public StatefulSet set() {
     return status()
         .set()
-        .orElseThrow(
-            () ->
-                ClusterException.failed(
-                    "release %s is not installed in %s any more; mqctl cluster detach %s forgets it."
-                        .formatted(release.name(), release.place(), release.name())));
+        .orElseThrow(() ->
+            ClusterException.failed(
+                "release %s is not installed in %s any more; mqctl cluster detach %s forgets it."
+                    .formatted(release.name(), release.place(), release.name())));
   }
 
   /** Returns the address of the pod with an ordinal, whether or not that pod exists yet. */
@@ -195,11 +192,10 @@ public final class Pods {
 
   private String whyDown(int ordinal, Optional<Pod> pod) {
     String why =
-        pod.map(
-                each ->
-                    each.problem()
-                        .map(problem -> "cannot run: " + problem)
-                        .orElse(each.isDown() ? "runs no node" : "is starting"))
+        pod.map(each ->
+                each.problem()
+                    .map(problem -> "cannot run: " + problem)
+                    .orElse(each.isDown() ? "runs no node" : "is starting"))
             .orElse("does not exist");
     return "pod " + name(ordinal) + " " + why;
   }
@@ -216,14 +212,13 @@ public final class Pods {
   public boolean pause(int ordinal, boolean isPaused) {
     Optional<Pod> pod =
         status().pod(ordinal).filter(each -> each.container().isPresent() && !each.isStopped());
-    pod.ifPresent(
-        each ->
-            control(
-                ordinal,
-                each,
-                isPaused ? ReleaseStatus.PAUSED + each.container().orElseThrow() : "",
-                "signal",
-                isPaused ? "STOP" : "CONT"));
+    pod.ifPresent(each ->
+        control(
+            ordinal,
+            each,
+            isPaused ? ReleaseStatus.PAUSED + each.container().orElseThrow() : "",
+            "signal",
+            isPaused ? "STOP" : "CONT"));
     return pod.isPresent();
   }
 

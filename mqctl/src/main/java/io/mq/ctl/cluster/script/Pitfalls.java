@@ -39,11 +39,10 @@ public final class Pitfalls {
     }
     List<String> warnings = new ArrayList<>();
     operator(line)
-        .ifPresent(
-            word ->
-                warnings.add(
-                    "scripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
-                        .formatted(word)));
+        .ifPresent(word ->
+            warnings.add(
+                "scripts have no pipes or redirections, so \"%s\" is an argument; quote it if you mean that."
+                    .formatted(word)));
     List<Word> words = line.strip().startsWith("say ") ? List.of() : Words.scan(line).words();
     if (words.stream().anyMatch(it -> "\u2018\u201C\u201E".indexOf(line.charAt(it.start())) >= 0)) {
       throw new ScriptException(
@@ -64,11 +63,10 @@ public final class Pitfalls {
     return losesQuotes(line)
         || wordsOfPut(line).stream()
             .map(word -> line.substring(word.start(), word.end()))
-            .anyMatch(
-                typed ->
-                    BARE_STRING.matcher(typed).lookingAt()
-                        || (JSON_START.matcher(typed).lookingAt()
-                            && count(typed, "[{") > count(typed, "]}")));
+            .anyMatch(typed ->
+                BARE_STRING.matcher(typed).lookingAt()
+                    || (JSON_START.matcher(typed).lookingAt()
+                        && count(typed, "[{") > count(typed, "]}")));
   }
 
   /** Says how to keep the quotes of the JSON in a line. */

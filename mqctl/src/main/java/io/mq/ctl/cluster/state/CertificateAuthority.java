@@ -157,11 +157,9 @@ public final class CertificateAuthority {
         hosts.stream()
             .map(host -> host.replaceAll("[\\[\\]]", ""))
             .distinct()
-            .map(
-                host ->
-                    new GeneralName(
-                        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName,
-                        host))
+            .map(host ->
+                new GeneralName(
+                    IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
             .toArray(GeneralName[]::new));
   }
 

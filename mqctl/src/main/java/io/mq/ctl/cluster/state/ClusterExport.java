@@ -42,14 +42,13 @@ public final class ClusterExport {
     return new ClusterFile(
         description.with(Fields.NAME, state.name()).with(Fields.TLS, tls),
         state.nodes().stream()
-            .map(
-                node ->
-                    new ClusterFile.Node(
-                        state.isSandboxed() ? ClusterFile.Node.ANY.ip() : node.ip(),
-                        Optional.of(node.port()),
-                        Optional.of(node.internalPort()),
-                        node.overrides(),
-                        Optional.empty()))
+            .map(node ->
+                new ClusterFile.Node(
+                    state.isSandboxed() ? ClusterFile.Node.ANY.ip() : node.ip(),
+                    Optional.of(node.port()),
+                    Optional.of(node.internalPort()),
+                    node.overrides(),
+                    Optional.empty()))
             .toList());
   }
 

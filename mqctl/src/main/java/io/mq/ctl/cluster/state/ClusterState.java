@@ -125,10 +125,9 @@ public record ClusterState(
     return nodes.stream()
         .filter(node -> node.id().equals(id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "cluster " + name + " has no node " + id + ", only " + names(nodeIds()) + "."));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "cluster " + name + " has no node " + id + ", only " + names(nodeIds()) + "."));
   }
 
   public static String names(List<NodeId> ids) {

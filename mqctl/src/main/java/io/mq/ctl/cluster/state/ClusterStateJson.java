@@ -113,12 +113,11 @@ final class ClusterStateJson {
   }
 
   private static void process(Optional<ProcessIdentity> process, Map<String, Object> json) {
-    process.ifPresent(
-        known -> {
-          json.put("pid", known.pid());
-          json.put("startMillis", known.startMillis());
-          known.startTicks().ifPresent(ticks -> json.put("startTicks", ticks));
-        });
+    process.ifPresent(known -> {
+      json.put("pid", known.pid());
+      json.put("startMillis", known.startMillis());
+      known.startTicks().ifPresent(ticks -> json.put("startTicks", ticks));
+    });
   }
 
   private static Optional<ProcessIdentity> process(JsonObject json) throws IOException {

@@ -285,11 +285,10 @@ public final class DataFolder {
     boolean isRecorded = savedOrigin().equals(Origin.SHARED + " " + folder);
     return EarlierFiles.later(folder, earlierFiles)
         .filter(_ -> isRecorded)
-        .orElseThrow(
-            () ->
-                ClusterException.usage(
-                    "cannot damage the data of %s: %s may hold files that are not the node's; set data to an empty folder."
-                        .formatted(node.id(), folder)));
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "cannot damage the data of %s: %s may hold files that are not the node's; set data to an empty folder."
+                    .formatted(node.id(), folder)));
   }
 
   private String savedOrigin() throws IOException {

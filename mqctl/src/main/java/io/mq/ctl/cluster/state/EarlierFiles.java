@@ -62,19 +62,18 @@ final class EarlierFiles {
       return Optional.empty();
     }
     Set<String> keys = Set.of(Files.readString(record).split(SEPARATOR, -1));
-    return Optional.of(
-        file -> {
-          for (Path name = folder.relativize(file); name != null; name = name.getParent()) {
-            if (keys.contains(name.toString())) {
-              return false;
-            }
-          }
-          try {
-            return !keys.contains(inode(file));
-          } catch (IOException e) {
-            return false;
-          }
-        });
+    return Optional.of(file -> {
+      for (Path name = folder.relativize(file); name != null; name = name.getParent()) {
+        if (keys.contains(name.toString())) {
+          return false;
+        }
+      }
+      try {
+        return !keys.contains(inode(file));
+      } catch (IOException e) {
+        return false;
+      }
+    });
   }
 
   /** Begins with a slash, unlike any name. */

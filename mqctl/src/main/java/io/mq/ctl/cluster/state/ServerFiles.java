@@ -291,12 +291,11 @@ public final class ServerFiles {
     Saved saved = before.get();
     ServerSecrets secrets =
         rotation
-            .map(
-                step ->
-                    switch (step) {
-                      case START -> saved.secrets().startRotation();
-                      case FINISH -> saved.secrets().finishRotation();
-                    })
+            .map(step ->
+                switch (step) {
+                  case START -> saved.secrets().startRotation();
+                  case FINISH -> saved.secrets().finishRotation();
+                })
             .orElse(saved.secrets());
     return new Saved(
         saved.clusterId(),
@@ -379,9 +378,8 @@ public final class ServerFiles {
     state.setup().sqsCredentials().ifPresent(pair -> variables.put(NodeSetup.SQS_VARIABLE, pair));
     StringBuilder text = new StringBuilder();
     // systemd and sh read these escapes alike.
-    variables.forEach(
-        (name, value) ->
-            text.append(name + "=\"" + value.replaceAll("[\"\\\\$`]", "\\\\$0") + "\"\n"));
+    variables.forEach((name, value) ->
+        text.append(name + "=\"" + value.replaceAll("[\"\\\\$`]", "\\\\$0") + "\"\n"));
     return text.toString();
   }
 

@@ -32,12 +32,11 @@ public record ServerFolder(Path path, List<String> firstNodes, ClusterState clus
   public static ServerFolder read(Path path) {
     ServerFiles.Saved saved =
         ServerFiles.readSaved(path)
-            .orElseThrow(
-                () ->
-                    ClusterException.usage(
-                        path
-                            + " has no secrets.json; name the folder that mqctl cluster configure"
-                            + " has written."));
+            .orElseThrow(() ->
+                ClusterException.usage(
+                    path
+                        + " has no secrets.json; name the folder that mqctl cluster configure"
+                        + " has written."));
     Path any = path.resolve(saved.addresses().keySet().iterator().next());
     try {
       List<NodeAddress> addresses =
@@ -50,10 +49,9 @@ public record ServerFolder(Path path, List<String> firstNodes, ClusterState clus
               : ClusterAccess.PLAIN;
       List<NodeRecord> nodes =
           addresses.stream()
-              .map(
-                  at ->
-                      new NodeRecord(
-                          at.node(), at.ip(), at.port(), at.internalPort(), Optional.empty()))
+              .map(at ->
+                  new NodeRecord(
+                      at.node(), at.ip(), at.port(), at.internalPort(), Optional.empty()))
               .toList();
       return new ServerFolder(
           path,

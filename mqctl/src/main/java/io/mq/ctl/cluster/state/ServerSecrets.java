@@ -71,11 +71,10 @@ record ServerSecrets(Pair current, Optional<Pair> next, Optional<String> session
     Map<String, String> variables = new LinkedHashMap<>();
     variables.put("MQ_CLUSTER_SECRET", current.secret());
     variables.put("MQ_ADMIN_TOKEN", current.adminToken());
-    next.ifPresent(
-        pair -> {
-          variables.put("MQ_NEXT_CLUSTER_SECRET", pair.secret());
-          variables.put("MQ_NEXT_ADMIN_TOKEN", pair.adminToken());
-        });
+    next.ifPresent(pair -> {
+      variables.put("MQ_NEXT_CLUSTER_SECRET", pair.secret());
+      variables.put("MQ_NEXT_ADMIN_TOKEN", pair.adminToken());
+    });
     sessionKey.ifPresent(key -> variables.put("MQ_SESSION_KEY", key));
     return variables;
   }

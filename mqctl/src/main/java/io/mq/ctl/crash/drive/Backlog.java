@@ -60,11 +60,10 @@ final class Backlog<T> {
     if (item.isFirst() && !covered.contains(item.shape())) {
       Optional<Item<T>> other =
           left.stream().filter(each -> each.shape().equals(item.shape())).findFirst();
-      other.ifPresent(
-          next -> {
-            left.remove(next);
-            left.addFirst(new Item<>(next.work(), next.shape(), next.key(), true));
-          });
+      other.ifPresent(next -> {
+        left.remove(next);
+        left.addFirst(new Item<>(next.work(), next.shape(), next.key(), true));
+      });
     }
   }
 

@@ -117,11 +117,10 @@ public record FailedCommand(
   private boolean isDone(Optional<Recorded> run) {
     Set<String> tested = Trees.differingPaths(clean.first(), clean.last());
     return run.filter(it -> it.exit().orElseThrow() == 0)
-        .filter(
-            it ->
-                Trees.differingPaths(it.first(), it.last()).stream()
-                    .filter(path -> hasData(it.first(), path) && !plan.ignored().has(path))
-                    .allMatch(tested::contains))
+        .filter(it ->
+            Trees.differingPaths(it.first(), it.last()).stream()
+                .filter(path -> hasData(it.first(), path) && !plan.ignored().has(path))
+                .allMatch(tested::contains))
         .isPresent();
   }
 

@@ -204,16 +204,14 @@ public final class Grouping {
     Map<Subject, Inquiry> all = new LinkedHashMap<>();
     rejected
         .states()
-        .forEach(
-            (state, reason) -> {
-              for (Damage damage : diagnosis.of(rejected.run(), state, reason)) {
+        .forEach((state, reason) -> {
+          for (Damage damage : diagnosis.of(rejected.run(), state, reason)) {
 
-                all.computeIfAbsent(
-                        subjectOf(rejected.run(), state, damage),
-                        it -> new Inquiry(rejected.run(), it))
-                    .add(state, damage);
-              }
-            });
+            all.computeIfAbsent(
+                    subjectOf(rejected.run(), state, damage), it -> new Inquiry(rejected.run(), it))
+                .add(state, damage);
+          }
+        });
     return all.values().stream();
   }
 
@@ -408,13 +406,12 @@ public final class Grouping {
     return undone.keySet().stream()
         .max(Comparator.comparingInt(state -> state.fileSystems().size()))
         .map(state -> Findings.of(Map.of(state, undone.get(state)), check).getFirst())
-        .map(
-            finding ->
-                new Found(
-                    finding.withStates(List.copyOf(undone.keySet())),
-                    clean,
-                    finding.state().file(),
-                    Harm.BROKEN_PROMISE,
-                    true));
+        .map(finding ->
+            new Found(
+                finding.withStates(List.copyOf(undone.keySet())),
+                clean,
+                finding.state().file(),
+                Harm.BROKEN_PROMISE,
+                true));
   }
 }

@@ -41,11 +41,10 @@ public final class Ignored {
   public boolean has(String path) {
     return !matchers.isEmpty()
         && Stream.iterate(base.resolve(path), it -> !it.equals(base), Path::getParent)
-            .flatMap(
-                it ->
-                    Stream.concat(
-                        Stream.of(it, it.getFileName()),
-                        starts.stream().map(start -> start.relativize(it))))
+            .flatMap(it ->
+                Stream.concat(
+                    Stream.of(it, it.getFileName()),
+                    starts.stream().map(start -> start.relativize(it))))
             .anyMatch(form -> matchers.stream().anyMatch(matcher -> matcher.matches(form)));
   }
 }

@@ -55,15 +55,14 @@ final class Readings {
       return Optional.empty();
     }
     entry.registers().applyTo(entry.thread());
-    return Optional.of(
-        (_, registers) -> {
-          Optional<long[]> status = memory.read(timex + STATUS, 1);
-          if (registers.result() >= 0 && clock == Times.REALTIME && status.isPresent()) {
-            long[] time = Times.words(entry.clock().read(clock, Times.now()));
-            time[1] /= (status.get()[0] & STA_NANO) == 0 ? MICROSECOND : 1;
-            var _ = memory.writeUnlessNull(timex + TIME, time);
-          }
-          return false;
-        });
+    return Optional.of((_, registers) -> {
+      Optional<long[]> status = memory.read(timex + STATUS, 1);
+      if (registers.result() >= 0 && clock == Times.REALTIME && status.isPresent()) {
+        long[] time = Times.words(entry.clock().read(clock, Times.now()));
+        time[1] /= (status.get()[0] & STA_NANO) == 0 ? MICROSECOND : 1;
+        var _ = memory.writeUnlessNull(timex + TIME, time);
+      }
+      return false;
+    });
   }
 }

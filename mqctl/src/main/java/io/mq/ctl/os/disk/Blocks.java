@@ -58,11 +58,8 @@ public final class Blocks {
   public static Optional<Range> neededBy(Held held, FileCall call) {
     if (held.call().orElseThrow() == Syscall.FALLOCATE) {
       return Optional.of(new Range(held.argument(2), held.argument(2) + held.argument(3)))
-          .filter(
-              it ->
-                  (held.argument(1) & WITHOUT_BLOCKS) == 0
-                      && it.from() >= 0
-                      && it.to() > it.from());
+          .filter(it ->
+              (held.argument(1) & WITHOUT_BLOCKS) == 0 && it.from() >= 0 && it.to() > it.from());
     }
     return call instanceof FileCall.Write write && write.extent() != FileCall.Extent.WHOLE_RANGE
         ? Optional.of(new Range(write.from(), write.to()))

@@ -99,9 +99,8 @@ final class CallPoints {
         ? Optional.empty()
         : points
             .restraining(node)
-            .filter(
-                trap ->
-                    trap.threads() == Trap.Threads.STOP || mayTouchData(held, calls.getFirst()));
+            .filter(trap ->
+                trap.threads() == Trap.Threads.STOP || mayTouchData(held, calls.getFirst()));
   }
 
   private boolean mayTouchData(Held held, FileCall call) {
@@ -129,10 +128,8 @@ final class CallPoints {
   List<String> lastCalls() {
     return lastCalls.stream()
         .map(it -> it.verb() + " " + it.place().path() + it.detail().get())
-        .map(
-            line ->
-                line.replaceAll("\\p{C}", " ")
-                    .replaceFirst("^(.{" + MAX_CALL_CHARS + "}).+", "$1..."))
+        .map(line ->
+            line.replaceAll("\\p{C}", " ").replaceFirst("^(.{" + MAX_CALL_CHARS + "}).+", "$1..."))
         .toList();
   }
 
@@ -143,14 +140,13 @@ final class CallPoints {
           place(caller, write.file().path()).map(at -> write(at, write, needsSpace(held, write)));
       case FileCall.Resize resize ->
           place(caller, resize.file().path())
-              .map(
-                  at ->
-                      point(
-                          "resize",
-                          at,
-                          false,
-                          needsSpace(held, resize),
-                          () -> " to " + resize.size() + " bytes"));
+              .map(at ->
+                  point(
+                      "resize",
+                      at,
+                      false,
+                      needsSpace(held, resize),
+                      () -> " to " + resize.size() + " bytes"));
       case FileCall.Sync sync -> place(caller, sync.file().path()).map(at -> sync(at, sync));
       case FileCall.ChangeNames(List<Path> names) -> rename(caller, verb(held), names);
       case FileCall.RemoveDirectory(Path name) -> rename(caller, "rmdir", List.of(name));
@@ -277,12 +273,11 @@ final class CallPoints {
           path.get(),
           folder
               .relative(caller, path.get())
-              .map(
-                  it ->
-                      new Place(
-                          it.toString().isEmpty() ? "." : it.toString(),
-                          kind(it),
-                          kind(it.getParent()))));
+              .map(it ->
+                  new Place(
+                      it.toString().isEmpty() ? "." : it.toString(),
+                      kind(it),
+                      kind(it.getParent()))));
     }
     return places.get(path.get());
   }

@@ -120,13 +120,10 @@ final class NameChange implements AutoCloseable {
 
   boolean sharesNameWith(NameChange other) {
     return names.stream()
-        .anyMatch(
-            one ->
-                other.names.stream()
-                    .anyMatch(
-                        two ->
-                            one.directoryKey.equals(two.directoryKey)
-                                && one.last.equals(two.last)));
+        .anyMatch(one ->
+            other.names.stream()
+                .anyMatch(
+                    two -> one.directoryKey.equals(two.directoryKey) && one.last.equals(two.last)));
   }
 
   /**

@@ -67,9 +67,8 @@ final class OutsideFiles {
   void powerLost(Set<Long> processes) {
     List<String> names =
         files.stream()
-            .filter(
-                file ->
-                    processes.stream().anyMatch(pid -> Files.exists(new Caller(pid).inRoot(file))))
+            .filter(file ->
+                processes.stream().anyMatch(pid -> Files.exists(new Caller(pid).inRoot(file))))
             .map(Path::toString)
             .toList();
     files.clear();

@@ -102,14 +102,13 @@ public record PowerLoss(
         .filter(kind -> kinds.contains(kind.label()))
         .filter(kind -> kind.fileSystems().size() < FileSystemKind.values().length)
         .min(Comparator.comparingInt(kind -> kind.fileSystems().size()))
-        .map(
-            kind ->
-                " As %s, %s."
-                    .formatted(
-                        kind.isOnlyPosix()
-                            ? "POSIX allows"
-                            : "can happen on " + FileSystemKind.describe(kind.fileSystems()),
-                        kind.description()))
+        .map(kind ->
+            " As %s, %s."
+                .formatted(
+                    kind.isOnlyPosix()
+                        ? "POSIX allows"
+                        : "can happen on " + FileSystemKind.describe(kind.fileSystems()),
+                    kind.description()))
         .orElse("");
   }
 

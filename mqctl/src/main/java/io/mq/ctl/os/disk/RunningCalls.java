@@ -72,10 +72,9 @@ final class RunningCalls {
 
     private boolean concerns(Object key) {
       return calls.stream()
-          .anyMatch(
-              call ->
-                  call instanceof SyncAll
-                      || (call instanceof OnFile on && on.file().key().equals(key)));
+          .anyMatch(call ->
+              call instanceof SyncAll
+                  || (call instanceof OnFile on && on.file().key().equals(key)));
     }
 
     private boolean meets(Running other) {
@@ -149,12 +148,11 @@ final class RunningCalls {
         }
       }
       case MapShared map ->
-          running.then(
-              result -> {
-                if (result.orElse(-1) >= 0) {
-                  cache.mapped(caller, map);
-                }
-              });
+          running.then(result -> {
+            if (result.orElse(-1) >= 0) {
+              cache.mapped(caller, map);
+            }
+          });
       case ChangeMappings(boolean makesWritable) -> {
         // Even a call that fails can have changed some mappings, so /proc is asked.
         if (makesWritable ? cache.hasReadOnlyMappings() : cache.hasMappings()) {
@@ -229,12 +227,11 @@ final class RunningCalls {
   }
 
   private static void unlessFailed(Running running, Completion completion) {
-    running.then(
-        result -> {
-          if (!hasFailed(result)) {
-            completion.complete(result);
-          }
-        });
+    running.then(result -> {
+      if (!hasFailed(result)) {
+        completion.complete(result);
+      }
+    });
   }
 
   private void written(Write write, Running running, OptionalLong result) throws IOException {

@@ -314,14 +314,13 @@ public final class Supervisor implements AutoCloseable {
           journal.mode() == Journal.Mode.USUAL && CallDecoder.changesOnlyNames(held);
       running
           .of(held.thread())
-          .then(
-              result -> {
-                if (isOfNames) {
-                  journal.commitUnlessFailed(result);
-                } else if (result.orElse(-1) >= 0) {
-                  goBlind(e);
-                }
-              });
+          .then(result -> {
+            if (isOfNames) {
+              journal.commitUnlessFailed(result);
+            } else if (result.orElse(-1) >= 0) {
+              goBlind(e);
+            }
+          });
       return new Answer.Run(true);
     }
   }
@@ -365,12 +364,11 @@ public final class Supervisor implements AutoCloseable {
       outside.noteWrite(caller, map.file(), cache);
     }
     if (syncsFolder) {
-      call.then(
-          result -> {
-            if (result.orElse(-1) >= 0) {
-              seen.countSync();
-            }
-          });
+      call.then(result -> {
+        if (result.orElse(-1) >= 0) {
+          seen.countSync();
+        }
+      });
     }
     if (!call.isFollowed()) {
       running.end(thread, OptionalLong.empty());
@@ -478,12 +476,10 @@ public final class Supervisor implements AutoCloseable {
       running.settle(file);
       // The program must learn that pages were dropped, so the fsync has to fail even if
       // dropping them throws halfway.
-      tidy(
-          () -> {
-            List<PowerLoss.File> lost = isBlind ? List.of() : cache.lose(file, drop);
-            seen.add(
-                PowerLoss.of(PowerLoss.FAILED_SYNC, lost, List.of(), Set.of(Loss.FAILED_SYNC)));
-          });
+      tidy(() -> {
+        List<PowerLoss.File> lost = isBlind ? List.of() : cache.lose(file, drop);
+        seen.add(PowerLoss.of(PowerLoss.FAILED_SYNC, lost, List.of(), Set.of(Loss.FAILED_SYNC)));
+      });
     }
     return failedSyncs.report(caller, target) || error.isPresent();
   }
@@ -500,29 +496,28 @@ public final class Supervisor implements AutoCloseable {
       return;
     }
     TornWrite torn = new TornWrite(write, file.get());
-    call.then(
-        result -> {
-          long written = result.orElse(0);
-          // Another call on the file may have synced or acknowledged the bytes of this one.
-          if (written > 0 && call.isAlone() && !isBlind && faults.tearsWrite().isPresent()) {
-            long size = write.file().size();
-            Optional<TornWrite.Tear> tear =
-                TornWrite.choose(write.from(), written, size, has(Job.POSIX), random.get());
-            if (tear.isPresent() && cache.mayChange(key)) {
-              faults.count(Effect.Type.TORN_TAIL);
-              cut(
-                  "torn write",
-                  Optional.empty(),
-                  kinds -> {
-                    kinds.add(tear.get().kind());
-                    if (!has(Job.POSIX)) {
-                      journal.commit(); // The write may have left a new size, which came last.
-                    }
-                    return cache.tear(key, torn, tear.get(), written);
-                  });
-            }
-          }
-        });
+    call.then(result -> {
+      long written = result.orElse(0);
+      // Another call on the file may have synced or acknowledged the bytes of this one.
+      if (written > 0 && call.isAlone() && !isBlind && faults.tearsWrite().isPresent()) {
+        long size = write.file().size();
+        Optional<TornWrite.Tear> tear =
+            TornWrite.choose(write.from(), written, size, has(Job.POSIX), random.get());
+        if (tear.isPresent() && cache.mayChange(key)) {
+          faults.count(Effect.Type.TORN_TAIL);
+          cut(
+              "torn write",
+              Optional.empty(),
+              kinds -> {
+                kinds.add(tear.get().kind());
+                if (!has(Job.POSIX)) {
+                  journal.commit(); // The write may have left a new size, which came last.
+                }
+                return cache.tear(key, torn, tear.get(), written);
+              });
+        }
+      }
+    });
   }
 
   private PowerLoss cut(

@@ -197,12 +197,11 @@ final class UnsyncedFile {
     }
     // A page that was synced meanwhile has another array by then, or none.
     return () ->
-        zeroed.forEach(
-            (page, old) -> {
-              if (oldPages.replace(page, old, ZEROS)) {
-                memory -= memory(old) - memory(ZEROS);
-              }
-            });
+        zeroed.forEach((page, old) -> {
+          if (oldPages.replace(page, old, ZEROS)) {
+            memory -= memory(old) - memory(ZEROS);
+          }
+        });
   }
 
   private void save(long from, long to) throws IOException {

@@ -86,9 +86,8 @@ public final class FileKinds {
     return HEX_LETTERS
         .matcher(name)
         .results()
-        .map(
-            part ->
-                join(directory, name.substring(0, part.start()) + "0" + name.substring(part.end())))
+        .map(part ->
+            join(directory, name.substring(0, part.start()) + "0" + name.substring(part.end())))
         .filter(kinds::contains)
         .findFirst();
   }
@@ -139,9 +138,8 @@ public final class FileKinds {
     }
     Frame frame = new Frame(first.substring(0, start), first.substring(end));
     frames.computeIfAbsent(family, _ -> new ArrayList<>()).add(frame);
-    samples.forEach(
-        it ->
-            corrections.put(join(family.directory(), it), join(family.directory(), frame.kind())));
+    samples.forEach(it ->
+        corrections.put(join(family.directory(), it), join(family.directory(), frame.kind())));
     samples.clear();
   }
 

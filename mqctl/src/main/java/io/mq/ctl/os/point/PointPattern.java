@@ -40,11 +40,10 @@ public final class PointPattern {
 
   private static Point.Kind kindOf(String text) {
     return Point.Kind.of(text)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "a point begins with one of %s; got \"%s\", and mqctl chaos points lists them"
-                        .formatted(String.join(", ", Point.Kind.allVerbs()), text)));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "a point begins with one of %s; got \"%s\", and mqctl chaos points lists them"
+                    .formatted(String.join(", ", Point.Kind.allVerbs()), text)));
   }
 
   public String text() {

@@ -126,11 +126,9 @@ public final class Points {
     return isCounting
         || (!traps.isEmpty()
             && traps.stream()
-                .anyMatch(
-                    each ->
-                        each.kind() == kind
-                            || (kind == Point.Kind.MESSAGE
-                                && each.threads() == Trap.Threads.STOP)));
+                .anyMatch(each ->
+                    each.kind() == kind
+                        || (kind == Point.Kind.MESSAGE && each.threads() == Trap.Threads.STOP)));
   }
 
   /** Takes a point, and returns the trap that holds the node there from now on, if one does. */

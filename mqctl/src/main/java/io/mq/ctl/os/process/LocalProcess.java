@@ -43,9 +43,8 @@ public record LocalProcess(ProcessIdentity identity) {
     return handle
         .info()
         .startInstant()
-        .map(
-            start ->
-                new LocalProcess(new ProcessIdentity(handle.pid(), start.toEpochMilli(), ticks)));
+        .map(start ->
+            new LocalProcess(new ProcessIdentity(handle.pid(), start.toEpochMilli(), ticks)));
   }
 
   /**
@@ -108,11 +107,10 @@ public record LocalProcess(ProcessIdentity identity) {
   public static Stream<ProcessHandle> where(List<Path> among, Predicate<Path> test) {
     return among.stream()
         .filter(test)
-        .flatMap(
-            folder ->
-                ProcessHandle.of(Long.parseLong(folder.getFileName().toString()))
-                    .filter(_ -> test.test(folder)) // The pid may have been reused meanwhile.
-                    .stream());
+        .flatMap(folder ->
+            ProcessHandle.of(Long.parseLong(folder.getFileName().toString()))
+                .filter(_ -> test.test(folder)) // The pid may have been reused meanwhile.
+                .stream());
   }
 
   /** Returns true if the process is stopped by SIGSTOP. */

@@ -145,11 +145,10 @@ public final class TemporaryFolder implements AutoCloseable {
   /** Kills the processes of the folder, and deletes it. Completes even after an interrupt. */
   @Override
   public void close() {
-    Threads.finish(
-        () -> {
-          FolderProcesses.kill(path());
-          delete(folder);
-        });
+    Threads.finish(() -> {
+      FolderProcesses.kill(path());
+      delete(folder);
+    });
     release();
   }
 

@@ -170,17 +170,15 @@ final class Callers {
             .map(Sockets.Entry::localPort)
             .collect(Collectors.toSet());
     List<Bypass> found = new ArrayList<>();
-    owners.forEach(
-        (dialled, from) ->
-            owners.forEach(
-                (accepted, to) -> {
-                  if (!from.equals(to)
-                      && listening.contains(accepted.localPort())
-                      && dialled.remotePort() == accepted.localPort()
-                      && dialled.localPort() == accepted.remotePort()) {
-                    found.add(new Bypass(from, to, accepted.localPort(), false));
-                  }
-                }));
+    owners.forEach((dialled, from) ->
+        owners.forEach((accepted, to) -> {
+          if (!from.equals(to)
+              && listening.contains(accepted.localPort())
+              && dialled.remotePort() == accepted.localPort()
+              && dialled.localPort() == accepted.remotePort()) {
+            found.add(new Bypass(from, to, accepted.localPort(), false));
+          }
+        }));
     found.addAll(udpBypasses(ofUdp));
     return found;
   }
@@ -191,19 +189,16 @@ final class Callers {
    */
   private List<Bypass> udpBypasses(Map<Sockets.Entry, NodeId> owners) {
     List<Bypass> found = new ArrayList<>();
-    owners.forEach(
-        (socket, to) ->
-            folders.keySet().stream()
-                .filter(from -> !from.equals(to))
-                .filter(
-                    from ->
-                        socket.remotePort() == 0
-                            || owners.entrySet().stream()
-                                .anyMatch(
-                                    other ->
-                                        other.getValue().equals(from)
-                                            && other.getKey().localPort() == socket.remotePort()))
-                .forEach(from -> found.add(new Bypass(from, to, socket.localPort(), true))));
+    owners.forEach((socket, to) ->
+        folders.keySet().stream()
+            .filter(from -> !from.equals(to))
+            .filter(from ->
+                socket.remotePort() == 0
+                    || owners.entrySet().stream()
+                        .anyMatch(other ->
+                            other.getValue().equals(from)
+                                && other.getKey().localPort() == socket.remotePort()))
+            .forEach(from -> found.add(new Bypass(from, to, socket.localPort(), true))));
     return found;
   }
 
@@ -214,18 +209,17 @@ final class Callers {
     private final Map<Path, NodeId> places = new HashMap<>();
 
     Marks() {
-      folders.forEach(
-          (node, folder) -> {
-            // The process that mqctl starts leads its session.
-            Sockets.startedPid(folder).ifPresent(pid -> sessions.put(pid, node));
-            for (Path place : List.of(folder, folder.resolve("data"))) {
-              try {
-                places.put(place.toRealPath(), node);
-              } catch (IOException e) {
-                // No process can be in a folder that is gone.
-              }
-            }
-          });
+      folders.forEach((node, folder) -> {
+        // The process that mqctl starts leads its session.
+        Sockets.startedPid(folder).ifPresent(pid -> sessions.put(pid, node));
+        for (Path place : List.of(folder, folder.resolve("data"))) {
+          try {
+            places.put(place.toRealPath(), node);
+          } catch (IOException e) {
+            // No process can be in a folder that is gone.
+          }
+        }
+      });
     }
 
     /**
@@ -288,10 +282,8 @@ final class Callers {
           Stream.concat(
                   Stream.of(Sockets.target(process.resolve("cwd"))),
                   Sockets.openFiles(process).stream())
-              .flatMap(
-                  file ->
-                      places.keySet().stream()
-                          .filter(place -> (file + "/").startsWith(place + "/")))
+              .flatMap(file ->
+                  places.keySet().stream().filter(place -> (file + "/").startsWith(place + "/")))
               .map(places::get)
               .distinct()
               .toList();

@@ -44,20 +44,18 @@ final class Connection {
   void start() {
     // Reads at once, to notice if the source gives up while the link is blocked.
     thread(() -> endIfFailed(forward.read(source.getInputStream())));
-    thread(
-        () -> {
-          connect();
-          thread(() -> endIfFailed(backward.read(target.getInputStream())));
-          thread(
-              () -> {
-                backward.write(source.getOutputStream());
-                source.shutdownOutput();
-                endDirection();
-              });
-          forward.write(target.getOutputStream());
-          target.shutdownOutput();
-          endDirection();
-        });
+    thread(() -> {
+      connect();
+      thread(() -> endIfFailed(backward.read(target.getInputStream())));
+      thread(() -> {
+        backward.write(source.getOutputStream());
+        source.shutdownOutput();
+        endDirection();
+      });
+      forward.write(target.getOutputStream());
+      target.shutdownOutput();
+      endDirection();
+    });
   }
 
   private void connect() throws IOException, InterruptedException {

@@ -18,22 +18,20 @@ record HostsFiles(List<Path> files) {
 
   /** Gives the names of the node with a first address another one. */
   void move(String first, String to) throws IOException {
-    change(
-        line -> {
-          String original = original(line);
-          return original.startsWith(first + " ")
-              ? to + original.substring(first.length()) + MARK + first
-              : line;
-        });
+    change(line -> {
+      String original = original(line);
+      return original.startsWith(first + " ")
+          ? to + original.substring(first.length()) + MARK + first
+          : line;
+    });
   }
 
   /** Gives the node with a first address a new host name, in the place of an earlier new one. */
   void rename(String first, String earlier, String name) throws IOException {
-    change(
-        line ->
-            original(line).startsWith(first + " ")
-                ? line.replace(" " + earlier + " ", " ").replaceFirst(" ", " " + name + " ")
-                : line);
+    change(line ->
+        original(line).startsWith(first + " ")
+            ? line.replace(" " + earlier + " ", " ").replaceFirst(" ", " " + name + " ")
+            : line);
   }
 
   /** Takes all moves back. */

@@ -86,12 +86,11 @@ final class Machine implements AutoCloseable {
     this.folder = folder;
     String name = folder.getFileName().toString();
     thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name(name).factory());
-    inNetwork(
-        () -> {
-          Linux.require("unshare", CLONE_NEWNET);
-          network.plugIn();
-          return null;
-        });
+    inNetwork(() -> {
+      Linux.require("unshare", CLONE_NEWNET);
+      network.plugIn();
+      return null;
+    });
   }
 
   /** Runs a short task in the machine's network. A socket that it opens stays there. */

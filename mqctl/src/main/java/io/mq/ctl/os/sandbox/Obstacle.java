@@ -86,11 +86,10 @@ public record Obstacle(String cause, String remedy) {
     return files
         .apply("/proc/sys/" + name.replace('.', '/'))
         .filter(forbids::equals)
-        .map(
-            _ ->
-                new Obstacle(
-                    "the sandbox needs user namespaces, but %s is %s".formatted(name, forbids),
-                    "run sudo sysctl -w %s=%s".formatted(name, allows)));
+        .map(_ ->
+            new Obstacle(
+                "the sandbox needs user namespaces, but %s is %s".formatted(name, forbids),
+                "run sudo sysctl -w %s=%s".formatted(name, allows)));
   }
 
   private static Optional<String> read(String file) {

@@ -185,11 +185,10 @@ public final class Sandbox implements Hosts {
   public synchronized void move(NodeId node) throws IOException {
     machines
         .get(node)
-        .inNetwork(
-            () -> {
-              network.move(node);
-              return null;
-            });
+        .inNetwork(() -> {
+          network.move(node);
+          return null;
+        });
     hostsFiles.move(Addresses.of(node), network.addressOf(node));
   }
 

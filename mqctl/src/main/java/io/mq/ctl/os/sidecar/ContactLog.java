@@ -316,10 +316,9 @@ public final class ContactLog {
             .toList(),
         forgottenMillis < millis,
         open.stream()
-            .anyMatch(
-                flow ->
-                    flow.openedMillis < millis
-                        && flow.closedMillis == 0
-                        && flow.lastAnswerMillis >= millis));
+            .anyMatch(flow ->
+                flow.openedMillis < millis
+                    && flow.closedMillis == 0
+                    && flow.lastAnswerMillis >= millis));
   }
 }

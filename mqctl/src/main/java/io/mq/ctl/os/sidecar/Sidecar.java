@@ -96,13 +96,12 @@ public final class Sidecar implements AutoCloseable {
 
   private Map<String, StatusFeed.Answer> answers() {
     Map<String, StatusFeed.Answer> answers = new HashMap<>();
-    nodes.forEach(
-        (id, node) -> {
-          WatchedNode.Latest latest = node.latest();
-          answers.put(
-              id.toString(),
-              new StatusFeed.Answer(latest.askedNanos(), latest.status().map(it -> told(id, it))));
-        });
+    nodes.forEach((id, node) -> {
+      WatchedNode.Latest latest = node.latest();
+      answers.put(
+          id.toString(),
+          new StatusFeed.Answer(latest.askedNanos(), latest.status().map(it -> told(id, it))));
+    });
     return answers;
   }
 
@@ -137,13 +136,12 @@ public final class Sidecar implements AutoCloseable {
             0, 0, 0, "the machine was too busy to look for traffic around the proxies");
     return views ->
         views.stream()
-            .map(
-                view ->
-                    new FaultView(
-                        view.id(),
-                        view.spec(),
-                        view.remainingMillis(),
-                        view.evidence().map(known -> known.plus(doubt))))
+            .map(view ->
+                new FaultView(
+                    view.id(),
+                    view.spec(),
+                    view.remainingMillis(),
+                    view.evidence().map(known -> known.plus(doubt))))
             .toList();
   }
 

@@ -168,15 +168,14 @@ public final class Sockets {
         .flatMap(table -> lines(PROC.resolve(table)).stream().skip(1))
         .map(line -> SPACES.split(line.strip()))
         .filter(fields -> fields.length > INODE && !fields[INODE].equals("0"))
-        .map(
-            fields ->
-                new Entry(
-                    port(fields[LOCAL]),
-                    port(fields[REMOTE]),
-                    fields[STATE].equals(LISTENING),
-                    !fields[QUEUES].startsWith("00000000:"),
-                    fields[UID],
-                    fields[INODE]))
+        .map(fields ->
+            new Entry(
+                port(fields[LOCAL]),
+                port(fields[REMOTE]),
+                fields[STATE].equals(LISTENING),
+                !fields[QUEUES].startsWith("00000000:"),
+                fields[UID],
+                fields[INODE]))
         .toList();
   }
 

@@ -47,14 +47,13 @@ public final class Tcp {
       slots.acquireUninterruptibly();
       try {
         Runnable work = service.apply(server.accept());
-        Thread.startVirtualThread(
-            () -> {
-              try {
-                work.run();
-              } finally {
-                slots.release();
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          try {
+            work.run();
+          } finally {
+            slots.release();
+          }
+        });
       } catch (IOException e) {
         slots.release();
       }

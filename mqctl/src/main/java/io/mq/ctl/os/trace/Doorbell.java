@@ -41,13 +41,12 @@ final class Doorbell implements AutoCloseable {
   /** Rings until the thread answers: a signal is lost if it comes just before the wait. */
   void ring() {
     if (!isRinging.getAndSet(true)) {
-      Thread.startVirtualThread(
-          () -> {
-            for (int to = thread; to != 0 && isRinging.get(); to = thread) {
-              Linux.call("tgkill", ProcessHandle.current().pid(), to, SIGNAL);
-              LockSupport.parkNanos(REPEAT_NANOS);
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        for (int to = thread; to != 0 && isRinging.get(); to = thread) {
+          Linux.call("tgkill", ProcessHandle.current().pid(), to, SIGNAL);
+          LockSupport.parkNanos(REPEAT_NANOS);
+        }
+      });
     }
   }
 

@@ -37,10 +37,9 @@ final class IgnoredSignals {
     // A restart begins the timeout again, so frequent signals could keep it from ever expiring.
     Optional<Wait> wait =
         Optional.ofNullable(waits.remove(tracee.thread()))
-            .or(
-                () ->
-                    CallTimeout.of(new Caller(tracee.thread()), registers)
-                        .map(timeout -> new Wait(System.nanoTime(), timeout)));
+            .or(() ->
+                CallTimeout.of(new Caller(tracee.thread()), registers)
+                    .map(timeout -> new Wait(System.nanoTime(), timeout)));
     if (wait.isEmpty()) {
       tracee.resume(signal); // EINTR is better than a wait that may never end.
     } else if (System.nanoTime() - wait.get().sinceNanos() >= wait.get().timeout().nanos()) {

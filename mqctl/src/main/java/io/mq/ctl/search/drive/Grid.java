@@ -113,22 +113,20 @@ public record Grid(Layout layout, Traits traits) {
     List<String> supported = new SupportedFaults(system).names();
     return outage.faults().stream()
         .filter(fault -> supported.contains(fault.kind()))
-        .filter(
-            fault -> {
-              FaultKind kind = kind(fault);
-              // A partition never cuts a spared node off, while other faults meet its traffic, too.
-              boolean hasPeers = (fault.kind().equals("isolate") ? system.nodes() : nodes) > 1;
-              return hasPeers || !kind.has(Impact.LINKS) || kind.has(Impact.CLIENT_LINKS);
-            })
+        .filter(fault -> {
+          FaultKind kind = kind(fault);
+          // A partition never cuts a spared node off, while other faults meet its traffic, too.
+          boolean hasPeers = (fault.kind().equals("isolate") ? system.nodes() : nodes) > 1;
+          return hasPeers || !kind.has(Impact.LINKS) || kind.has(Impact.CLIENT_LINKS);
+        })
         .toList();
   }
 
   /** Returns the name of the first outage that has a fault, or else the word itself. */
   static String outageWith(String fault) {
     return Stream.of(Outage.values())
-        .filter(
-            outage ->
-                outage.faults().stream().anyMatch(its -> FaultNames.areSame(its.kind(), fault)))
+        .filter(outage ->
+            outage.faults().stream().anyMatch(its -> FaultNames.areSame(its.kind(), fault)))
         .map(Outage::word)
         .findFirst()
         .orElse(fault);
@@ -148,12 +146,11 @@ public record Grid(Layout layout, Traits traits) {
     Optional<String> mistake =
         selection
             .mistake(layout.targets(), this::advice)
-            .or(
-                () ->
-                    Stream.of(Situation.values())
-                        .filter(it -> selection.only().contains(it.storm()))
-                        .flatMap(it -> StormFault.misfit(it, traits).stream())
-                        .findFirst());
+            .or(() ->
+                Stream.of(Situation.values())
+                    .filter(it -> selection.only().contains(it.storm()))
+                    .flatMap(it -> StormFault.misfit(it, traits).stream())
+                    .findFirst());
     if (mistake.isPresent()) {
       throw ClusterException.usage(mistake.get());
     }
@@ -171,10 +168,9 @@ public record Grid(Layout layout, Traits traits) {
     }
     boolean hasCell =
         layout.targets().stream()
-            .anyMatch(
-                each ->
-                    Outage.ofTable().stream()
-                        .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
+            .anyMatch(each ->
+                Outage.ofTable().stream()
+                    .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
     if (!hasCell
         && layout.situations().stream().noneMatch(selection::includes)
         && !(selection.hasPoints() && layout.hasPoints())) {
@@ -190,12 +186,11 @@ public record Grid(Layout layout, Traits traits) {
    */
   public List<String> misfits(Selection selection) {
     return Stream.of(Outage.values())
-        .filter(
-            it ->
-                selection.asksFor(it)
-                    || (it == Outage.plainest(Returns.WITH_ONLY_SYNCED)
-                        && layout.targets().stream()
-                            .anyMatch(service -> selection.includes(service, it))))
+        .filter(it ->
+            selection.asksFor(it)
+                || (it == Outage.plainest(Returns.WITH_ONLY_SYNCED)
+                    && layout.targets().stream()
+                        .anyMatch(service -> selection.includes(service, it))))
         .flatMap(it -> misfit(it).stream())
         .toList();
   }
@@ -253,9 +248,8 @@ public record Grid(Layout layout, Traits traits) {
     List<Move> losses =
         layout.targets().stream()
             .filter(each -> isSupervised && each.hasDisk())
-            .map(
-                each ->
-                    Move.after(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), each.selector(), 0))
+            .map(each ->
+                Move.after(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), each.selector(), 0))
             .toList();
     return plan(losses, 0, 0).schedule();
   }
@@ -342,15 +336,14 @@ public record Grid(Layout layout, Traits traits) {
             overlaps ? OptionalLong.empty() : delay,
             overlaps ? delay : OptionalLong.empty(),
             move.aim()
-                .map(
-                    it ->
-                        new Cue.Aim(
-                            new PointPattern(it.point()),
-                            it.times(),
-                            it.unsyncedBytes(),
-                            OptionalLong.of(it.withinMillis()),
-                            it.manner().threads().filter(_ -> move.hasThreads()),
-                            it.manner().runsOn())));
+                .map(it ->
+                    new Cue.Aim(
+                        new PointPattern(it.point()),
+                        it.times(),
+                        it.unsyncedBytes(),
+                        OptionalLong.of(it.withinMillis()),
+                        it.manner().threads().filter(_ -> move.hasThreads()),
+                        it.manner().runsOn())));
     boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
     Map<String, String> settings = new TreeMap<>(fault.settings());
     if (move.storm().isEmpty() && !move.isWhole() && move.outage().has(Returns.WITH_ONLY_SYNCED)) {

@@ -44,14 +44,13 @@ public record Nodes(List<Service> all, boolean hasOneProgram, boolean areIsolate
     List<Container> containers = file.description().get(Fields.CONTAINERS);
     List<Service> all =
         ids(file.nodes().size())
-            .map(
-                id ->
-                    containers.isEmpty()
-                        ? named(
-                            id,
-                            file.program().map(other -> other.names(id).getFirst()),
-                            isStock(id, file))
-                        : of(id, containers))
+            .map(id ->
+                containers.isEmpty()
+                    ? named(
+                        id,
+                        file.program().map(other -> other.names(id).getFirst()),
+                        isStock(id, file))
+                    : of(id, containers))
             .toList();
     boolean areDistinct = all.stream().map(Service::name).distinct().count() == all.size();
     return new Nodes(
@@ -80,11 +79,8 @@ public record Nodes(List<Service> all, boolean hasOneProgram, boolean areIsolate
     return !runsOwnCode(command.apply(id))
         && ids(file.nodes().size())
                 .map(command)
-                .map(
-                    words ->
-                        words.stream()
-                            .filter(word -> !word.matches("(.*/)?(ba)?sh|-c"))
-                            .findFirst())
+                .map(words ->
+                    words.stream().filter(word -> !word.matches("(.*/)?(ba)?sh|-c")).findFirst())
                 .distinct()
                 .count()
             > 1;

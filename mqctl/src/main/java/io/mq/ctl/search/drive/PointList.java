@@ -91,13 +91,12 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
             .orElse(Long.MAX_VALUE);
     List<Row> rows =
         evidence.all(Cued.PointReached.class).stream()
-            .map(
-                each ->
-                    new Row(
-                        grid.layout().service(each.node()).name(),
-                        each.point(),
-                        each.count(),
-                        each.time() > killNanos))
+            .map(each ->
+                new Row(
+                    grid.layout().service(each.node()).name(),
+                    each.point(),
+                    each.count(),
+                    each.time() > killNanos))
             .collect(
                 Collectors.toMap(
                     row -> List.of(row.node(), row.point().name()),

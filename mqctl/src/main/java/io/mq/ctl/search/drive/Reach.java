@@ -35,22 +35,20 @@ final class Reach {
         tests.map(Course.TestReach::skipped).orElse(List.of()),
         tests.filter(Course.TestReach::startsContainers).isPresent(),
         nodes.stream()
-            .filter(
-                node ->
-                    talks
-                        .map(Course.Talks::http)
-                        .filter(it -> it.stream().noneMatch(talk -> talk.to().equals(node)))
-                        .isPresent())
+            .filter(node ->
+                talks
+                    .map(Course.Talks::http)
+                    .filter(it -> it.stream().noneMatch(talk -> talk.to().equals(node)))
+                    .isPresent())
             .toList(),
         Stream.concat(unreached.stream(), unproven.stream()).toList());
   }
 
   private static List<String> uncalled(List<String> nodes, Course.Talks talks) {
     return nodes.stream()
-        .filter(
-            node ->
-                talks.connections().stream()
-                    .noneMatch(it -> it.to().equals(node) && nodes.contains(it.from())))
+        .filter(node ->
+            talks.connections().stream()
+                .noneMatch(it -> it.to().equals(node) && nodes.contains(it.from())))
         .toList();
   }
 }

@@ -173,23 +173,21 @@ public final class Reading {
   private List<Result.Start> starts() {
     List<Operation> served =
         facts.operations().stream()
-            .filter(
-                it ->
-                    tests.isEmpty() ? it.outcome() == Operation.Outcome.OK : TestEnd.PASSED.has(it))
+            .filter(it ->
+                tests.isEmpty() ? it.outcome() == Operation.Outcome.OK : TestEnd.PASSED.has(it))
             .toList();
     return facts.evidence().all(DiskEvents.LastCalls.class).stream()
         .filter(end -> end.trail().isOfEnd())
-        .map(
-            end ->
-                new Result.Start(
-                    end.node(),
-                    end.time(),
-                    served.stream()
-                        .filter(it -> it.callNanos() > end.time())
-                        // What the node does for that request or test is already its work.
-                        .mapToLong(Operation::callNanos)
-                        .min()
-                        .orElse(end.time())))
+        .map(end ->
+            new Result.Start(
+                end.node(),
+                end.time(),
+                served.stream()
+                    .filter(it -> it.callNanos() > end.time())
+                    // What the node does for that request or test is already its work.
+                    .mapToLong(Operation::callNanos)
+                    .min()
+                    .orElse(end.time())))
         .toList();
   }
 
@@ -213,17 +211,15 @@ public final class Reading {
     }
     List<FaultMissed> missed =
         facts.evidence().all(FaultMissed.class).stream()
-            .map(
-                it ->
-                    new FaultMissed(
-                        it.time(),
-                        origins.get(it.index()),
-                        it.wasArmed(),
-                        words.wording().recorded(it.reason())))
-            .filter(
-                it ->
-                    !moves.get(it.index()).isWhole()
-                        || timesBegun(it.index()) < moves.get(it.index()).times())
+            .map(it ->
+                new FaultMissed(
+                    it.time(),
+                    origins.get(it.index()),
+                    it.wasArmed(),
+                    words.wording().recorded(it.reason())))
+            .filter(it ->
+                !moves.get(it.index()).isWhole()
+                    || timesBegun(it.index()) < moves.get(it.index()).times())
             .toList();
     return new Result.Faults(
         List.copyOf(begun.values()),
@@ -252,11 +248,10 @@ public final class Reading {
     return setup.stream()
         .filter(it -> it.outcome() == Operation.Outcome.OK && it.f().endsWith("read"))
         .map(Operation::result)
-        .anyMatch(
-            found ->
-                found instanceof List<?> elements
-                    ? elements.size() > adds
-                    : found instanceof Number sum && Math.abs(sum.longValue()) > adds);
+        .anyMatch(found ->
+            found instanceof List<?> elements
+                ? elements.size() > adds
+                : found instanceof Number sum && Math.abs(sum.longValue()) > adds);
   }
 
   private Stream<Operation> afterSetup() {
@@ -356,11 +351,10 @@ public final class Reading {
     String restarts =
         facts.evidence().all(Exit.class).stream()
             .filter(Exit::isRestarted)
-            .map(
-                exit ->
-                    " "
-                        + layout.service(exit.node()).name()
-                        + " exited and was started again by its restart policy.")
+            .map(exit ->
+                " "
+                    + layout.service(exit.node()).name()
+                    + " exited and was started again by its restart policy.")
             .distinct()
             .collect(Collectors.joining());
     return outcome(
@@ -489,9 +483,8 @@ public final class Reading {
       for (String node : victims(last)) {
         Stream.concat(last.near().orElse(List.of()).stream(), underWay(last, node))
             .distinct()
-            .forEach(
-                point ->
-                    leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));
+            .forEach(point ->
+                leads.add(new Outcome.Lead(moves.get(last.index()).outage(), node, point)));
       }
     }
     return leads;

@@ -82,21 +82,20 @@ public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
                 Collectors.groupingBy(LoggedError::kind, LinkedHashMap::new, Collectors.toList()));
     Predicate<String> isSource = new UserSources(Path.of(""));
     List<NodeError> errors = new ArrayList<>();
-    byKind.forEach(
-        (kind, alike) -> {
-          LoggedError first = alike.getFirst();
-          errors.add(
-              new NodeError(
-                  kind,
-                  first.isException(),
-                  first.messages().stream().map(it -> Excerpt.of(it.strip())).toList(),
-                  first.isException() ? first.firstFrame(isSource).map(Excerpt::of).orElse("") : "",
-                  alike.stream().map(LoggedError::node).distinct().sorted().toList(),
-                  alike.size(),
-                  1,
-                  isUnharmed,
-                  folder() + "/logs/" + first.node() + ".log"));
-        });
+    byKind.forEach((kind, alike) -> {
+      LoggedError first = alike.getFirst();
+      errors.add(
+          new NodeError(
+              kind,
+              first.isException(),
+              first.messages().stream().map(it -> Excerpt.of(it.strip())).toList(),
+              first.isException() ? first.firstFrame(isSource).map(Excerpt::of).orElse("") : "",
+              alike.stream().map(LoggedError::node).distinct().sorted().toList(),
+              alike.size(),
+              1,
+              isUnharmed,
+              folder() + "/logs/" + first.node() + ".log"));
+    });
     return errors;
   }
 

@@ -156,12 +156,11 @@ final class Signature {
 
   private String words(Operation test) {
     return TestSymptom.quote(test, facts)
-        .or(
-            () ->
-                facts.evidence().all(Course.TestExit.class).stream()
-                    .filter(it -> it.op() == test.op())
-                    .map(it -> Quote.ofExit(it.code()))
-                    .findFirst())
+        .or(() ->
+            facts.evidence().all(Course.TestExit.class).stream()
+                .filter(it -> it.op() == test.op())
+                .map(it -> Quote.ofExit(it.code()))
+                .findFirst())
         .orElse("");
   }
 

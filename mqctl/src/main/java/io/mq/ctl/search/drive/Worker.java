@@ -60,18 +60,17 @@ public final class Worker implements AutoCloseable {
 
   /** Begins a job, whose end is reported later. */
   public void begin(Job job, String name, Habits habits) {
-    thread.execute(
-        () -> {
-          long startNanos = System.nanoTime();
-          End end;
-          AtomicReference<Reading> run = new AtomicReference<>();
-          try {
-            end = perform(job, name, habits, run::set);
-          } catch (IOException | InterruptedException | RuntimeException | Error e) {
-            end = isStopping && run.get() != null ? new End.Stopped(run.get()) : new End.Failed(e);
-          }
-          reports.accept(new Report(job, end, (System.nanoTime() - startNanos) / 1_000_000));
-        });
+    thread.execute(() -> {
+      long startNanos = System.nanoTime();
+      End end;
+      AtomicReference<Reading> run = new AtomicReference<>();
+      try {
+        end = perform(job, name, habits, run::set);
+      } catch (IOException | InterruptedException | RuntimeException | Error e) {
+        end = isStopping && run.get() != null ? new End.Stopped(run.get()) : new End.Failed(e);
+      }
+      reports.accept(new Report(job, end, (System.nanoTime() - startNanos) / 1_000_000));
+    });
   }
 
   private End perform(Job job, String name, Habits habits, Consumer<Reading> seen)
@@ -117,14 +116,13 @@ public final class Worker implements AutoCloseable {
 
   /** Removes the cluster once the current job has ended. */
   public void release() {
-    thread.execute(
-        () -> {
-          try {
-            discard();
-          } catch (ClusterException e) {
-            log.accept("A cluster could not be removed: " + e.getMessage());
-          }
-        });
+    thread.execute(() -> {
+      try {
+        discard();
+      } catch (ClusterException e) {
+        log.accept("A cluster could not be removed: " + e.getMessage());
+      }
+    });
   }
 
   private void discard() {

@@ -224,11 +224,10 @@ public final class Baseline {
     // A user who has named a point that comes again and again need not wait for rarer ones.
     boolean hasNamedPoint =
         result.sights().points().stream()
-            .anyMatch(
-                it ->
-                    it.count() > 1
-                        && it.lastTime() > result.sights().readyNanos()
-                        && options.selection().names(it.point()));
+            .anyMatch(it ->
+                it.count() > 1
+                    && it.lastTime() > result.sights().readyNanos()
+                    && options.selection().names(it.point()));
     boolean wantsMinute = seeksPoints() && !hasNamedPoint;
     nextMillis = wantsMinute && millis < MINUTE_MILLIS ? MINUTE_MILLIS : 0;
     if (nextMillis > 0 && millis < SECOND_MILLIS && !layout.hasTests()) {

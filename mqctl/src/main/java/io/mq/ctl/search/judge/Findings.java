@@ -66,16 +66,13 @@ public final class Findings {
     all().forEach(this::triage);
     if (!accepted.isEmpty()) {
       // A failure that was joined to a finding which is now accepted needs a finding of its own.
-      ledger.forgetFailures(
-          tally ->
-              tally
-                  .outcome()
-                  .filter(
-                      outcome ->
-                          test.test(Site.of(tally), outcome)
-                              || open().stream()
-                                  .anyMatch(it -> it.isProven() && it.isLike(outcome)))
-                  .isEmpty());
+      ledger.forgetFailures(tally ->
+          tally
+              .outcome()
+              .filter(outcome ->
+                  test.test(Site.of(tally), outcome)
+                      || open().stream().anyMatch(it -> it.isProven() && it.isLike(outcome)))
+              .isEmpty());
     }
     index();
   }
@@ -143,12 +140,11 @@ public final class Findings {
   public List<Suspicion> due() {
     List<Suspicion> open = all.values().stream().filter(it -> needs.containsKey(it.id())).toList();
     return open.stream()
-        .filter(
-            finding ->
-                open.stream()
-                    .takeWhile(earlier -> earlier.id() != finding.id())
-                    .filter(earlier -> earlier.isAtPoint() || !finding.isAtPoint())
-                    .noneMatch(earlier -> !earlier.isProven() && hasOneCause(earlier, finding)))
+        .filter(finding ->
+            open.stream()
+                .takeWhile(earlier -> earlier.id() != finding.id())
+                .filter(earlier -> earlier.isAtPoint() || !finding.isAtPoint())
+                .noneMatch(earlier -> !earlier.isProven() && hasOneCause(earlier, finding)))
         .toList();
   }
 
@@ -174,9 +170,8 @@ public final class Findings {
   Suspicion add(Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
     // An assertion may be about a file that two runs of the tests have shared.
     boolean isWrong =
-        outcome.shows(
-            kind ->
-                kind == Symptom.Kind.WRONG_RESULT || (kind.isWrongResult() && first.wasAlone()));
+        outcome.shows(kind ->
+            kind == Symptom.Kind.WRONG_RESULT || (kind.isWrongResult() && first.wasAlone()));
     Proof proof = isWrong ? Proof.NONE.proven() : Proof.NONE;
     Suspicion finding =
         new Suspicion(++lastId, outcome, mayBeChance, recipe, first, proof, 0, List.of());

@@ -292,9 +292,8 @@ public record Judge(Knowledge known, Intent intent) {
   private void count(Round round, boolean wasFair) {
     IntStream.range(0, round.reached())
         // The node has caught up, and the next chain begins here.
-        .filter(
-            attempt ->
-                !round.attempts().get(attempt).isChained() || round.missed(attempt).isEmpty())
+        .filter(attempt ->
+            !round.attempts().get(attempt).isChained() || round.missed(attempt).isEmpty())
         .forEach(attempt -> count(round, attempt, wasFair));
   }
 
@@ -438,10 +437,9 @@ public record Judge(Knowledge known, Intent intent) {
 
   /** The attempts of such a finding run again, and then only a failure that lasts counts. */
   private void dismissFlakes() {
-    known.findings.dismiss(
-        finding ->
-            finding.mayBeChance()
-                && finding.recipe().fragile().isPresent()
-                && known.trust.hasFlaky(finding.first().failedCases()));
+    known.findings.dismiss(finding ->
+        finding.mayBeChance()
+            && finding.recipe().fragile().isPresent()
+            && known.trust.hasFlaky(finding.first().failedCases()));
   }
 }

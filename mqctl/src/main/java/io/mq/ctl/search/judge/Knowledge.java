@@ -82,11 +82,10 @@ public final class Knowledge {
             .filter(it -> it.mayBeChance() || it.proof().repeats() < it.proof().tries())
 
             // A repeat counts no points, so the first trial of a cell may know more.
-            .flatMap(
-                it ->
-                    Stream.concat(
-                        Stream.of(it.outcome()),
-                        ledger.tally(it.subject().key()).flatMap(Ledger.Tally::outcome).stream()));
+            .flatMap(it ->
+                Stream.concat(
+                    Stream.of(it.outcome()),
+                    ledger.tally(it.subject().key()).flatMap(Ledger.Tally::outcome).stream()));
     return Stream.concat(lucky, oddities.firstTrials())
         .flatMap(it -> it.run().leads().stream())
         .distinct()

@@ -120,13 +120,12 @@ public final class Ledger {
             kept.map(Tally::outcome)
                 .orElse(
                     Optional.of(outcome)
-                        .filter(
-                            _ ->
-                                attempt.isCell()
-                                    || attempt.isStorm()
-                                    || isDoubt
-                                    || outcome.kind() == Outcome.Kind.BLOCKED
-                                    || state == State.FAILED)),
+                        .filter(_ ->
+                            attempt.isCell()
+                                || attempt.isStorm()
+                                || isDoubt
+                                || outcome.kind() == Outcome.Kind.BLOCKED
+                                || state == State.FAILED)),
             old.map(Tally::spentMillis).orElse(0L) + millis),
         1);
   }

@@ -49,17 +49,15 @@ public final class Oddities {
     public Seen plus(Seen other) {
       Map<Optional<Site>, Outcome> all = new LinkedHashMap<>();
       Stream.concat(doubts.stream(), other.doubts.stream())
-          .forEach(
-              it ->
-                  all.merge(
-                      it.site()
-                          .filter(
-                              site ->
-                                  site.point().isEmpty()
-                                      || all.size() < MAX_SITES
-                                      || all.containsKey(it.site())),
-                      it.outcome(),
-                      Outcome::alsoSigned));
+          .forEach(it ->
+              all.merge(
+                  it.site()
+                      .filter(site ->
+                          site.point().isEmpty()
+                              || all.size() < MAX_SITES
+                              || all.containsKey(it.site())),
+                  it.outcome(),
+                  Outcome::alsoSigned));
       return new Seen(
           failure.plus(other.failure),
           standing,

@@ -27,19 +27,17 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
         attempts.stream()
             .allMatch(it -> it.aimed() >= 0 && !it.isCounted() && it.outage().has(Open.RESET));
     return failures()
-        .filter(
-            it ->
-                !mayReportOutage(it)
-                    && !known.trust.hasFlaky(it.names())
-                    && !Trust.hasDiskError(Attempt.moves(attempts))
-                    && !isOfWorker(it))
-        .filter(
-            it ->
-                (it.sign() == Sign.ANSWERED && (hasNoWorker || breaksOneRequest))
-                    || (breaksOneRequest
-                        && it.absence() == Absence.AWAITED
-                        && it.sign() != Sign.UNCLEAR
-                        && isBelieved(it)))
+        .filter(it ->
+            !mayReportOutage(it)
+                && !known.trust.hasFlaky(it.names())
+                && !Trust.hasDiskError(Attempt.moves(attempts))
+                && !isOfWorker(it))
+        .filter(it ->
+            (it.sign() == Sign.ANSWERED && (hasNoWorker || breaksOneRequest))
+                || (breaksOneRequest
+                    && it.absence() == Absence.AWAITED
+                    && it.sign() != Sign.UNCLEAR
+                    && isBelieved(it)))
         .toList();
   }
 
@@ -67,11 +65,10 @@ record WrongAnswers(Knowledge known, List<Attempt> attempts, Result result) {
   boolean repeatWordsOf(Outcome finding) {
     List<String> lines =
         failures()
-            .filter(
-                it ->
-                    it.absence() == Absence.THROUGHOUT
-                        && it.sign().isAnswered()
-                        && !it.quote().isEmpty())
+            .filter(it ->
+                it.absence() == Absence.THROUGHOUT
+                    && it.sign().isAnswered()
+                    && !it.quote().isEmpty())
             .flatMap(it -> Oddities.lines(Label.TEST_FAILS, it).stream())
             .toList();
     // A finding has either such lines, or the signature of a trial that has failed.

@@ -86,9 +86,8 @@ public record Observations(
         failedStarts,
         Stream.concat(raft.stream(), run.raft().stream()).reduce(RaftCoverage::plus),
         Stream.concat(forgotten.stream(), run.forgotten().stream())
-            .reduce(
-                (first, _) ->
-                    new Observed.Forgotten(first.sentence(), first.folder(), first.runs() + 1)));
+            .reduce((first, _) ->
+                new Observed.Forgotten(first.sentence(), first.folder(), first.runs() + 1)));
   }
 
   Observations plus(Stopped run) {
@@ -117,10 +116,9 @@ public record Observations(
   Observations forNextCall() {
     return withStopped(
         stopped.stream()
-            .filter(
-                it ->
-                    it.failure().isPresent()
-                        || it.silence().filter(quiet -> quiet.faultlessMillis() > 0).isPresent()));
+            .filter(it ->
+                it.failure().isPresent()
+                    || it.silence().filter(quiet -> quiet.faultlessMillis() > 0).isPresent()));
   }
 
   private Observations withStopped(Stream<Stopped> runs) {

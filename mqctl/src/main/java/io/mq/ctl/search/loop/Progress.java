@@ -168,15 +168,13 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   public List<Service> unreached() {
     return known.layout.targets().stream()
         .filter(it -> topology().isUnseen(it.node()) && !known.baseline.hasEnded(it.node()))
-        .filter(
-            it ->
-                allFindings().stream()
-                    .noneMatch(finding -> finding.subject().nodes().equals(List.of(it.node()))))
-        .filter(
-            it ->
-                topology().unreached().contains(it.node())
-                    || Outage.ofTable().stream()
-                        .anyMatch(outage -> known.ledger.is(it.cell(outage), Ledger.State.PASSED)))
+        .filter(it ->
+            allFindings().stream()
+                .noneMatch(finding -> finding.subject().nodes().equals(List.of(it.node()))))
+        .filter(it ->
+            topology().unreached().contains(it.node())
+                || Outage.ofTable().stream()
+                    .anyMatch(outage -> known.ledger.is(it.cell(outage), Ledger.State.PASSED)))
         .toList();
   }
 
@@ -231,9 +229,8 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
             ? List.of()
             : plan.covering(service, outage).stream()
                 .map(attempt -> cell(service, outage, attempt))
-                .filter(
-                    cell ->
-                        idle.isEmpty() || cell.finding().isPresent() || cell.is(Outcome.Kind.BACK))
+                .filter(cell ->
+                    idle.isEmpty() || cell.finding().isPresent() || cell.is(Outcome.Kind.BACK))
                 .toList();
     Comparator<Cell> byWeight = Comparator.comparingInt(Cell::weight);
     return all.stream()
@@ -300,10 +297,9 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
     Map<String, Long> left =
         open().stream().collect(Collectors.groupingBy(Attempt::point, Collectors.counting()));
     return plan.catalog.all().stream()
-        .map(
-            it ->
-                new Place(
-                    it, tallies.getOrDefault(it.key(), List.of()), left.getOrDefault(it.key(), 0L)))
+        .map(it ->
+            new Place(
+                it, tallies.getOrDefault(it.key(), List.of()), left.getOrDefault(it.key(), 0L)))
         .toList();
   }
 

@@ -108,10 +108,9 @@ public record Saved(
     return start(
         catalog.points().stream()
             .filter(it -> all.hasFailedAt(it.key()) && nodes.containsAll(it.nodes()))
-            .filter(
-                it ->
-                    it.prefix().stream()
-                        .allMatch(move -> selectors.containsAll(List.of(move.nodes().split(" ")))))
+            .filter(it ->
+                it.prefix().stream()
+                    .allMatch(move -> selectors.containsAll(List.of(move.nodes().split(" ")))))
             .toList(),
         Optional.of(all));
   }

@@ -40,11 +40,10 @@ public enum FaultVariant {
   public static List<FaultVariant> of(Outage outage) {
     return outage
         .error()
-        .map(
-            error ->
-                error.failsSync()
-                    ? List.of(DROPS_BYTES_AND_RUNS_ON, KEEPS_BYTES)
-                    : List.of(FULL_ONCE_AND_RUNS_ON, STAYS_FULL_AND_RUNS_ON))
+        .map(error ->
+            error.failsSync()
+                ? List.of(DROPS_BYTES_AND_RUNS_ON, KEEPS_BYTES)
+                : List.of(FULL_ONCE_AND_RUNS_ON, STAYS_FULL_AND_RUNS_ON))
         .orElse(List.of(USUAL));
   }
 
@@ -79,13 +78,12 @@ public enum FaultVariant {
   /** Returns the settings of its fault, where they are not the defaults of a schedule. */
   public Map<String, String> settings() {
     return error
-        .map(
-            it ->
-                switch (it) {
-                  case SYNC_KEEPS_BYTES -> Map.of("bytes", "cached");
-                  case STAYS_FULL -> Map.of("calls", "0");
-                  case SYNC_DROPS_BYTES, FULL_ONCE, READ_ONLY -> Map.<String, String>of();
-                })
+        .map(it ->
+            switch (it) {
+              case SYNC_KEEPS_BYTES -> Map.of("bytes", "cached");
+              case STAYS_FULL -> Map.of("calls", "0");
+              case SYNC_DROPS_BYTES, FULL_ONCE, READ_ONLY -> Map.<String, String>of();
+            })
         .orElse(Map.of());
   }
 }

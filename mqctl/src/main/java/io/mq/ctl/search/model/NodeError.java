@@ -46,11 +46,8 @@ public record NodeError(
   public static boolean isInjected(List<String> messages, List<Move> moves) {
     String text = String.join("\n", messages);
     return moves.stream()
-        .anyMatch(
-            it ->
-                (it.outage().error().isPresent() ? OF_DISK_FAULT : OF_LOST_PEER)
-                    .matcher(text)
-                    .find());
+        .anyMatch(it ->
+            (it.outage().error().isPresent() ? OF_DISK_FAULT : OF_LOST_PEER).matcher(text).find());
   }
 
   /** Exceptions come first, and among them those that a broken connection does not explain. */

@@ -147,10 +147,9 @@ public record Outcome(
             || !Collections.disjoint(errors, notes().lastingErrors()))
         && new FindingKey("there", other.signature())
             .failures().stream()
-                .allMatch(
-                    line ->
-                        own.stream()
-                            .anyMatch(it -> FindingKey.matches(Label.cut(it), Label.cut(line))));
+                .allMatch(line ->
+                    own.stream()
+                        .anyMatch(it -> FindingKey.matches(Label.cut(it), Label.cut(line))));
   }
 
   /**

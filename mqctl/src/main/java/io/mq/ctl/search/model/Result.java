@@ -106,9 +106,8 @@ public record Result(
 
   /** Returns true if the run has a symptom that its moves may have caused. */
   public boolean accuses() {
-    return outcome.shows(
-        kind ->
-            kind.isWrongResult() || (faults.haveActed() && !(isStarved && kind.dependsOnTime())));
+    return outcome.shows(kind ->
+        kind.isWrongResult() || (faults.haveActed() && !(isStarved && kind.dependsOnTime())));
   }
 
   /** Returns true if a test failed once and then passed, as a flaky one would. */

@@ -181,11 +181,10 @@ public record Selection(List<String> only, List<String> skip) {
     UnaryOperator<List<String>> marked =
         words ->
             words.stream()
-                .map(
-                    word ->
-                        names(all).contains(word) && (FAULTS.contains(word) || isStorm(word))
-                            ? word + ":"
-                            : word)
+                .map(word ->
+                    names(all).contains(word) && (FAULTS.contains(word) || isStorm(word))
+                        ? word + ":"
+                        : word)
                 .map(word -> names(all).contains(word) ? word : translated(word, outage))
                 .toList();
     return new Selection(marked.apply(only), marked.apply(skip));
@@ -268,13 +267,9 @@ public record Selection(List<String> only, List<String> skip) {
     return words.stream()
         .filter(word -> terms(List.of(word)).stream().anyMatch(isUnknown))
         .findFirst()
-        .map(
-            word ->
-                "%s takes a service (%s), a fault, SERVICE:FAULT, points, or the name of a point; got \"%s\"%s"
-                    .formatted(
-                        option,
-                        String.join(", ", names(all)),
-                        word,
-                        ending.apply(word, names(all))));
+        .map(word ->
+            "%s takes a service (%s), a fault, SERVICE:FAULT, points, or the name of a point; got \"%s\"%s"
+                .formatted(
+                    option, String.join(", ", names(all)), word, ending.apply(word, names(all))));
   }
 }

@@ -49,11 +49,10 @@ record Confirmations(Knowledge known, Lanes lanes) {
             it -> mayBeNewBug(it) && (!it.rarelyRepeats() || (hasTime && it.isFailureToRecover())))
         // One bug may show in many cells, and they need not all wait for minutes at once.
         .filter(it -> running.size() < 2 || running.contains(it.id()) || it.proof().repeats() > 0)
-        .filter(
-            it ->
-                !known.findings.hasViolation()
-                    || it.proof().repeats() > 0
-                    || (hasTime && (!it.needsQuiet() || it.isFailureToRecover())))
+        .filter(it ->
+            !known.findings.hasViolation()
+                || it.proof().repeats() > 0
+                || (hasTime && (!it.needsQuiet() || it.isFailureToRecover())))
         .findFirst()
         .map(this::offer);
   }
@@ -61,12 +60,11 @@ record Confirmations(Knowledge known, Lanes lanes) {
   /** Returns true while a system that did not recover waits for a lane to be tried again. */
   boolean isRecoveryInDoubt() {
     return free().stream()
-        .anyMatch(
-            it ->
-                it.isFailureToRecover()
-                    && mayBeNewBug(it)
-                    && it.proof().tries() == 0
-                    && !runs(Task.Repeat.class, it));
+        .anyMatch(it ->
+            it.isFailureToRecover()
+                && mayBeNewBug(it)
+                && it.proof().tries() == 0
+                && !runs(Task.Repeat.class, it));
   }
 
   private boolean mayBeNewBug(Suspicion finding) {
@@ -90,11 +88,8 @@ record Confirmations(Knowledge known, Lanes lanes) {
         .filter(_ -> finding.lacksFullLimit(known.options) && finding.isLateByMinutes())
         // A watch only runs the tests, which pass in spite of lost work.
         .filter(_ -> !finding.outcome().shows(Symptom.Kind.LOST_WORK::equals))
-        .filter(
-            _ ->
-                known.findings.due().contains(finding)
-                    && mayBeNewBug(finding)
-                    && !mayWaitForKernel);
+        .filter(_ ->
+            known.findings.due().contains(finding) && mayBeNewBug(finding) && !mayWaitForKernel);
   }
 
   /**
@@ -120,10 +115,9 @@ record Confirmations(Knowledge known, Lanes lanes) {
     return finding.subject().isCell()
         && finding.recipe().hasOneAttempt()
         && known.findings.open().stream()
-            .filter(
-                it ->
-                    !it.subject().outage().leavesDeadConnections()
-                        || finding.subject().outage().leavesDeadConnections())
+            .filter(it ->
+                !it.subject().outage().leavesDeadConnections()
+                    || finding.subject().outage().leavesDeadConnections())
             .anyMatch(it -> it.isProven() && it.proof().repeats() > 0 && it.hasCauseOf(finding));
   }
 
@@ -143,11 +137,10 @@ record Confirmations(Knowledge known, Lanes lanes) {
         .findings
         .need(finding)
         .filter(need -> need instanceof Suspicion.Need.Run ? !waits : !isControlled)
-        .or(
-            () ->
-                Optional.<Suspicion.Need>of(new Suspicion.Need.Control())
-                    .filter(_ -> isRepeated && !isControlled && mayBeNewBug(finding))
-                    .filter(_ -> finding.proof().controlMillis() < finding.controlMillis()));
+        .or(() ->
+            Optional.<Suspicion.Need>of(new Suspicion.Need.Control())
+                .filter(_ -> isRepeated && !isControlled && mayBeNewBug(finding))
+                .filter(_ -> finding.proof().controlMillis() < finding.controlMillis()));
   }
 
   private boolean runs(Class<? extends Task> kind, Suspicion finding) {

@@ -83,13 +83,12 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
             .filter(it -> byUrgency.compare(it, top.orElseThrow()) == 0)
             .collect(Collectors.groupingBy(Attempt::share, TreeMap::new, Collectors.toList()));
     List<Work> offers = new ArrayList<>();
-    shares.forEach(
-        (share, attempts) ->
-            attempts.stream()
-                .flatMap(it -> orWhatItNeeds(it, isFree).stream())
-                .findFirst()
-                .map(it -> mayChain(it) ? chain(it, attempts) : pack(it, attempts, leftMillis))
-                .ifPresent(round -> offers.add(work(share, round))));
+    shares.forEach((share, attempts) ->
+        attempts.stream()
+            .flatMap(it -> orWhatItNeeds(it, isFree).stream())
+            .findFirst()
+            .map(it -> mayChain(it) ? chain(it, attempts) : pack(it, attempts, leftMillis))
+            .ifPresent(round -> offers.add(work(share, round))));
     return offers;
   }
 

@@ -212,14 +212,13 @@ record AtPoints(Knowledge known, Plan plan) {
         .filter(_ -> checksFiles(slot))
         .filter(check -> slot.victims().stream().allMatch(node -> plan.mayUse(node, check)))
         .findFirst()
-        .ifPresent(
-            check ->
-                moves.add(
-                    Move.after(
-                        known.lingerMillis(point.origin() == Origin.LONG_OUTAGE),
-                        check,
-                        Move.SAME,
-                        0)));
+        .ifPresent(check ->
+            moves.add(
+                Move.after(
+                    known.lingerMillis(point.origin() == Origin.LONG_OUTAGE),
+                    check,
+                    Move.SAME,
+                    0)));
     return new Attempt(
         slot.key() + (isSecond ? Attempt.SECOND : ""),
         point.key(),

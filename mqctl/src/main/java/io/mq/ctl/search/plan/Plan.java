@@ -123,11 +123,10 @@ public final class Plan implements Judge.Intent {
     }
     return plain(List.of(attempt)).stream()
         .filter(cell -> known.trust.isUnsettled(cell) && !known.alwaysFails(cell))
-        .filter(
-            cell ->
-                !known.trust.hasComeBack(cell)
-                    || (known.ledger.runs(cell.key()) < Trust.MAX_RUNS
-                        && !known.pace().outlastsOutage()))
+        .filter(cell ->
+            !known.trust.hasComeBack(cell)
+                || (known.ledger.runs(cell.key()) < Trust.MAX_RUNS
+                    && !known.pace().outlastsOutage()))
         .toList();
   }
 

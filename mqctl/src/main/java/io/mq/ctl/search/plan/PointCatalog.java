@@ -134,14 +134,13 @@ public final class PointCatalog {
     }
     // Trials of tests share their clusters, so a point that came only on a new one is out of reach.
     long runMillis = run.sights().loadEndNanos() / 1_000_000;
-    points.replaceAll(
-        (key, point) ->
-            layout.load() == Layout.Load.TESTS
-                    && point.origin() == Origin.WORK
-                    && !recurring.contains(key)
-                    && runMillis > 2 * point.waitMillis()
-                ? point.from(Origin.FIRST_USE)
-                : point);
+    points.replaceAll((key, point) ->
+        layout.load() == Layout.Load.TESTS
+                && point.origin() == Origin.WORK
+                && !recurring.contains(key)
+                && runMillis > 2 * point.waitMillis()
+            ? point.from(Origin.FIRST_USE)
+            : point);
   }
 
   /** Returns the keys of the points that a run without faults has reached. */
@@ -294,10 +293,9 @@ public final class PointCatalog {
   private static List<String> anchor(List<Move> prefix, int first, Round round) {
     return round.result().faults().begun().reversed().stream()
         .filter(fault -> fault.index() >= first && fault.index() < first + prefix.size())
-        .filter(
-            fault ->
-                !fault.point().isEmpty()
-                    || !prefix.get(fault.index() - first).nodes().equals(Move.OTHERS))
+        .filter(fault ->
+            !fault.point().isEmpty()
+                || !prefix.get(fault.index() - first).nodes().equals(Move.OTHERS))
         .findFirst()
         .map(FaultBegun::nodes)
         .orElse(List.of());

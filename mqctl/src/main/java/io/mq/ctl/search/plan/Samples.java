@@ -139,9 +139,8 @@ final class Samples {
     return !isCostly
         || crowds.getOrDefault(point.key(), List.of(point)).stream()
             .min(
-                Comparator.comparing(
-                        (KnownPoint it) ->
-                            !it.point().name().toUpperCase(Locale.ROOT).contains(" BEGIN "))
+                Comparator.comparing((KnownPoint it) ->
+                        !it.point().name().toUpperCase(Locale.ROOT).contains(" BEGIN "))
                     .thenComparing(KnownPoint::key))
             .equals(Optional.of(point));
   }

@@ -167,11 +167,8 @@ record Sequences(Knowledge known, Plan plan) {
     Map<String, Set<String>> writers = new TreeMap<>();
     files()
         .filter(each -> each.origin() == Origin.WORK)
-        .forEach(
-            it ->
-                writers
-                    .computeIfAbsent(it.point().name(), _ -> new HashSet<>())
-                    .addAll(it.nodes()));
+        .forEach(it ->
+            writers.computeIfAbsent(it.point().name(), _ -> new HashSet<>()).addAll(it.nodes()));
     return writers.values().stream()
         .filter(nodes -> nodes.size() >= 3)
         .max(Comparator.comparingInt(Set::size))

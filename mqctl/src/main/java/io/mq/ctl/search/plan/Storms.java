@@ -54,10 +54,9 @@ record Storms(Knowledge known) {
             .filter(it -> it.situation() == Situation.CUT_LEADER && it.tries() > 0)
             .toList();
     if (!cuts.isEmpty() && cuts.stream().allMatch(it -> it.elections() == 0)) {
-      attempts.removeIf(
-          it ->
-              known.ledger.runs(it.key()) == 0
-                  && it.situation().outages().containsAll(Situation.CUT_LEADER.outages()));
+      attempts.removeIf(it ->
+          known.ledger.runs(it.key()) == 0
+              && it.situation().outages().containsAll(Situation.CUT_LEADER.outages()));
     }
     return attempts;
   }

@@ -114,11 +114,10 @@ record WholeServices(Knowledge known, Plan plan) {
    */
   private List<Service> twins(Service service) {
     return known.layout.targets().stream()
-        .filter(
-            each ->
-                service.isContainer()
-                    ? each.group().equals(service.group())
-                    : known.baseline.hasRoles())
+        .filter(each ->
+            service.isContainer()
+                ? each.group().equals(service.group())
+                : known.baseline.hasRoles())
         .toList();
   }
 

@@ -105,11 +105,10 @@ public final class Fingerprint {
   /** Returns the variables as the start of a command. Saved digests depend on this text. */
   static String assignments(Map<String, String> variables) {
     return variables.entrySet().stream()
-        .map(
-            each ->
-                each.getValue() == null
-                    ? "%1$s=\"${%1$s:?}\" ".formatted(each.getKey())
-                    : each.getKey() + "=" + Escape.shell(each.getValue()) + " ")
+        .map(each ->
+            each.getValue() == null
+                ? "%1$s=\"${%1$s:?}\" ".formatted(each.getKey())
+                : each.getKey() + "=" + Escape.shell(each.getValue()) + " ")
         .collect(Collectors.joining());
   }
 

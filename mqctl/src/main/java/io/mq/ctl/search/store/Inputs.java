@@ -205,13 +205,12 @@ public record Inputs(String command, String files, Optional<String> contents) {
       FileStamps.walk(root, this::enters, this::visit);
       isComplete &= visits < FileStamps.MAX_FILES;
       // A folder that is newer than all its entries has lost one.
-      newestEntries.forEach(
-          (each, newest) -> {
-            Instant changed = Instant.ofEpochMilli(each.toFile().lastModified());
-            if (changed.isAfter(newest)) {
-              noteChange(each, changed);
-            }
-          });
+      newestEntries.forEach((each, newest) -> {
+        Instant changed = Instant.ofEpochMilli(each.toFile().lastModified());
+        if (changed.isAfter(newest)) {
+          noteChange(each, changed);
+        }
+      });
     }
 
     private void sum(Path file, long size) {

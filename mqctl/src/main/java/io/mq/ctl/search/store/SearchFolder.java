@@ -138,11 +138,10 @@ public final class SearchFolder implements Closeable {
     private boolean continues(Head head, Saved saved) {
       return head.end()
           .map(end -> end.hasOpenFindings() && !end.accepted().equals(accepted))
-          .orElseGet(
-              () ->
-                  !new Loop(layout, options, new Lanes.Capacity(1, true), saved)
-                      .progress()
-                      .isFinished());
+          .orElseGet(() ->
+              !new Loop(layout, options, new Lanes.Capacity(1, true), saved)
+                  .progress()
+                  .isFinished());
     }
   }
 
@@ -221,11 +220,10 @@ public final class SearchFolder implements Closeable {
         "Continuing the search in "
             + latest.path()
             + same.map(it -> it.end().map(_ -> REOPENED).orElse("."))
-                .orElseGet(
-                    () ->
-                        (", but %s. Its results no longer count: it tries what has failed, then"
-                                + " what it has never tried, and then the oldest.")
-                            .formatted(call.changeSince(latest))));
+                .orElseGet(() ->
+                    (", but %s. Its results no longer count: it tries what has failed, then"
+                            + " what it has never tried, and then the oldest.")
+                        .formatted(call.changeSince(latest))));
     if (!same.equals(Optional.of(latest))) {
       Path copy = Files.createDirectory(latest.path().resolve(BEFORE_CHANGE + (changes + 1)));
       for (String name : List.of(STATE, InputList.FILE, RESULT)) {

@@ -98,10 +98,8 @@ final class Coverage {
     this.progress = progress;
     rows =
         progress.places().stream()
-            .map(
-                place ->
-                    new Row(
-                        place, String.join(" ", progress.layout().names(place.point().nodes()))))
+            .map(place ->
+                new Row(place, String.join(" ", progress.layout().names(place.point().nodes()))))
             .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
             .toList();
     this.left = left;

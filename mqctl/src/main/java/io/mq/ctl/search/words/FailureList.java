@@ -30,14 +30,11 @@ record FailureList(Progress progress, Oddities oddities) {
         .sorted(
             Comparator.comparing((Seen it) -> it.failure().sign())
                 .reversed()
-                .thenComparing(
-                    it ->
-                        it.failure().numbers().stream()
-                            .anyMatch(number -> number.matches("429|5..")))
+                .thenComparing(it ->
+                    it.failure().numbers().stream().anyMatch(number -> number.matches("429|5..")))
                 .thenComparingInt(it -> it.failure().count()))
-        .forEach(
-            it ->
-                alike.merge(List.of(it.failure().shape(), it.failure().numbers()), it, Seen::plus));
+        .forEach(it ->
+            alike.merge(List.of(it.failure().shape(), it.failure().numbers()), it, Seen::plus));
     return List.copyOf(alike.values());
   }
 
@@ -88,10 +85,8 @@ record FailureList(Progress progress, Oddities oddities) {
                 + Excerpt.and(
                     whyNot.keySet().stream().filter(it -> whyNot.get(it).isEmpty()).toList())
                 + ".");
-    whyNot.forEach(
-        (question, why) ->
-            why.ifPresent(
-                it -> text.append(" Not checked: " + question + ", because " + it + ".")));
+    whyNot.forEach((question, why) ->
+        why.ifPresent(it -> text.append(" Not checked: " + question + ", because " + it + ".")));
     List<Seen> notJudged = notJudged();
     return text + (notJudged.isEmpty() ? "" : " " + heading(notJudged) + ".");
   }

@@ -86,9 +86,8 @@ public final class Narrator {
     List<String> names =
         running.values().stream()
             .sorted(Comparator.comparingLong(Running::sinceMillis))
-            .map(
-                it ->
-                    it.name() + " (" + (clockMillis.getAsLong() - it.sinceMillis()) / 1_000 + " s)")
+            .map(it ->
+                it.name() + " (" + (clockMillis.getAsLong() - it.sinceMillis()) / 1_000 + " s)")
             .toList();
     return "Running " + Excerpt.some(names, 1) + left + ".";
   }

@@ -73,11 +73,10 @@ final class Notes {
     }
 
     progress.cells().stream()
-        .filter(
-            cell ->
-                cell.outage().has(Returns.WITH_ONLY_VOLUMES)
-                    && cell.is(Outcome.Kind.IDLE)
-                    && cell.outcome().failures() > 0)
+        .filter(cell ->
+            cell.outage().has(Returns.WITH_ONLY_VOLUMES)
+                && cell.is(Outcome.Kind.IDLE)
+                && cell.outcome().failures() > 0)
         .filter(cell -> !progress.unreached().contains(cell.service()))
         .map(cell -> OutcomeText.reason(cell.outcome()))
         .distinct()
@@ -107,12 +106,8 @@ final class Notes {
     }
     List<String> unasked =
         progress.unasked().stream()
-            .map(
-                it ->
-                    it.attempt()
-                        + " ("
-                        + it.outcome().map(OutcomeText::label).orElse("unclear")
-                        + ")")
+            .map(it ->
+                it.attempt() + " (" + it.outcome().map(OutcomeText::label).orElse("unclear") + ")")
             .toList();
     if (!unasked.isEmpty()) {
       notes.add(

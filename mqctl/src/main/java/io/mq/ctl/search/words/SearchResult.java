@@ -123,11 +123,8 @@ public final class SearchResult {
     table =
         new OutageTable(
             cells.stream()
-                .filter(
-                    it ->
-                        storms.isEmpty()
-                            || it.outage().status().isEmpty()
-                            || it.finding().isPresent())
+                .filter(it ->
+                    storms.isEmpty() || it.outage().status().isEmpty() || it.finding().isPresent())
                 .toList(),
             pace,
             progress.known().options.longMillis());
@@ -135,9 +132,8 @@ public final class SearchResult {
     failures = new FailureList(progress, progress.known().oddities);
     otherFindings =
         progress.allFindings().stream()
-            .filter(
-                finding ->
-                    cells.stream().noneMatch(it -> it.finding().equals(Optional.of(finding))))
+            .filter(finding ->
+                cells.stream().noneMatch(it -> it.finding().equals(Optional.of(finding))))
             .sorted(Comparator.comparing(finding -> !finding.isAtPoint()))
             .toList();
     accepted = triage.findings.stream().filter(it -> it.accepted().isPresent()).toList();
@@ -154,11 +150,10 @@ public final class SearchResult {
     boolean isStopped =
         cell.is(Outcome.Kind.UNTRIED)
             && stopped.stream()
-                .anyMatch(
-                    it ->
-                        it.isCell()
-                            && it.outage() == cell.outage()
-                            && it.nodes().contains(cell.service().node()));
+                .anyMatch(it ->
+                    it.isCell()
+                        && it.outage() == cell.outage()
+                        && it.nodes().contains(cell.service().node()));
     return isStopped ? cell.stopped() : cell;
   }
 

@@ -145,33 +145,31 @@ record StormReport(List<Row> rows, long storms) {
                 Row::standing,
                 TreeMap::new,
                 Collectors.mapping(it -> it.situation().toString(), Collectors.toList())))
-        .forEach(
-            (standing, names) ->
-                text.append(
-                    " "
-                        + standing.heading
-                        + ": "
-                        + Excerpt.some(names, standing == Standing.NOT_TRIED ? 3 : names.size())
-                        + "."));
+        .forEach((standing, names) ->
+            text.append(
+                " "
+                    + standing.heading
+                    + ": "
+                    + Excerpt.some(names, standing == Standing.NOT_TRIED ? 3 : names.size())
+                    + "."));
     return Optional.of(text.toString());
   }
 
   /** Returns the same for programs. The names are stable. */
   List<Map<String, Object>> asMaps() {
     return rows.stream()
-        .map(
-            it ->
-                Json.object(
-                    "situation",
-                    it.situation().toString(),
-                    "result",
-                    it.standing().words(),
-                    "tries",
-                    it.tries(),
-                    "reached",
-                    it.reached(),
-                    "elections",
-                    it.elections()))
+        .map(it ->
+            Json.object(
+                "situation",
+                it.situation().toString(),
+                "result",
+                it.standing().words(),
+                "tries",
+                it.tries(),
+                "reached",
+                it.reached(),
+                "elections",
+                it.elections()))
         .toList();
   }
 }

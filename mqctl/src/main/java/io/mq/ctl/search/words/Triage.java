@@ -64,13 +64,12 @@ final class Triage {
                 .thenComparing(it -> !it.subject().isCell())
                 .thenComparing(it -> !it.isAtPoint())
                 .thenComparing(it -> it.subject().outage()))
-        .forEach(
-            it ->
-                items.add(
-                    new Item(
-                        keys.key(progress.known().findings.site(it), it.outcome()),
-                        it.outcome(),
-                        Optional.of(it))));
+        .forEach(it ->
+            items.add(
+                new Item(
+                    keys.key(progress.known().findings.site(it), it.outcome()),
+                    it.outcome(),
+                    Optional.of(it))));
     for (Tally tally : progress.tallies()) {
       tally
           .outcome()
@@ -84,12 +83,11 @@ final class Triage {
     List<List<Item>> groups = new ArrayList<>();
     for (Item item : items) {
       groups.stream()
-          .filter(
-              group ->
-                  group.getFirst().covers(item)
-                      && keys.file()
-                          .reason(group.getFirst().key())
-                          .equals(keys.file().reason(item.key())))
+          .filter(group ->
+              group.getFirst().covers(item)
+                  && keys.file()
+                      .reason(group.getFirst().key())
+                      .equals(keys.file().reason(item.key())))
           .findFirst()
           .ifPresentOrElse(
               group -> group.add(item), () -> groups.add(new ArrayList<>(List.of(item))));
@@ -106,10 +104,9 @@ final class Triage {
   /** Returns a finding for each place, except for those with these outcomes. */
   List<Finding> apartFrom(List<Outcome> outcomes) {
     return items.stream()
-        .filter(
-            it ->
-                !outcomes.contains(it.outcome())
-                    && (it.suspicion().isPresent() || it.outcome().kind() != Outcome.Kind.FAILED))
+        .filter(it ->
+            !outcomes.contains(it.outcome())
+                && (it.suspicion().isPresent() || it.outcome().kind() != Outcome.Kind.FAILED))
         .map(it -> finding(List.of(it)))
         .toList();
   }
@@ -124,15 +121,14 @@ final class Triage {
         .filter(it -> it.outcome().equals(outcome))
         .findFirst()
         .map(it -> finding(List.of(it)))
-        .orElseGet(
-            () ->
-                new Finding(
-                    code(outcome),
-                    status,
-                    OutcomeText.reason(outcome),
-                    List.of(),
-                    evidence(outcome, outcome.notes().brief(), Optional.empty(), 0),
-                    Optional.empty()));
+        .orElseGet(() ->
+            new Finding(
+                code(outcome),
+                status,
+                OutcomeText.reason(outcome),
+                List.of(),
+                evidence(outcome, outcome.notes().brief(), Optional.empty(), 0),
+                Optional.empty()));
   }
 
   private Finding finding(List<Item> alike) {

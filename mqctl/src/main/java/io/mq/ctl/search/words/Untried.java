@@ -28,11 +28,9 @@ record Untried(Map<String, List<String>> untried, boolean knowsPoints) {
     untried.put(
         "services",
         progress.untriedServices().stream()
-            .filter(
-                service ->
-                    stopped.stream()
-                        .noneMatch(
-                            it -> it.nodes().equals(List.of(service.node())) || it.isStorm()))
+            .filter(service ->
+                stopped.stream()
+                    .noneMatch(it -> it.nodes().equals(List.of(service.node())) || it.isStorm()))
             .map(Service::name)
             .toList());
     untried.put(

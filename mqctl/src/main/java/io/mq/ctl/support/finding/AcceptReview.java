@@ -35,11 +35,10 @@ public record AcceptReview(
   private List<String> refused(AcceptedEntry entry) {
     return entry.failures().stream()
         .filter(FailureMatch::namesNoCause)
-        .filter(
-            line ->
-                accepted.stream()
-                    .flatMap(key -> key.failures().stream())
-                    .noneMatch(failure -> FailureMatch.accepts(line, failure)))
+        .filter(line ->
+            accepted.stream()
+                .flatMap(key -> key.failures().stream())
+                .noneMatch(failure -> FailureMatch.accepts(line, failure)))
         .toList();
   }
 

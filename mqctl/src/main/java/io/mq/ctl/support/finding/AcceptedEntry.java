@@ -162,13 +162,12 @@ public record AcceptedEntry(
     }
     return other.matches(
         Stream.of(place.splitWithDelimiters("[*]{2}/?", 0))
-            .map(
-                part ->
-                    switch (part) {
-                      case "**/" -> "(?:.*/)?";
-                      case "**" -> ".*";
-                      default -> FindingKey.pattern(part, "[^/]*");
-                    })
+            .map(part ->
+                switch (part) {
+                  case "**/" -> "(?:.*/)?";
+                  case "**" -> ".*";
+                  default -> FindingKey.pattern(part, "[^/]*");
+                })
             .collect(Collectors.joining()));
   }
 }

@@ -103,11 +103,10 @@ final class FailureMatch {
   static boolean namesNoCause(String written) {
     return starts(written)
         .map(written::substring)
-        .anyMatch(
-            words ->
-                Boilerplate.matches(words)
-                    || Boilerplate.isBanner(words)
-                    || VAGUE.matcher(words).matches());
+        .anyMatch(words ->
+            Boilerplate.matches(words)
+                || Boilerplate.isBanner(words)
+                || VAGUE.matcher(words).matches());
   }
 
   /** Returns where the program's own words may begin. A name looks like their first word. */
@@ -144,13 +143,12 @@ final class FailureMatch {
         || COMPARED
             .matcher(failure)
             .results()
-            .noneMatch(
-                value ->
-                    accepts(
-                        written,
-                        failure.substring(0, value.start())
-                            + (value.group().startsWith("1") ? "2" : "1")
-                            + failure.substring(value.start())));
+            .noneMatch(value ->
+                accepts(
+                    written,
+                    failure.substring(0, value.start())
+                        + (value.group().startsWith("1") ? "2" : "1")
+                        + failure.substring(value.start())));
   }
 
   private static String label(String line) {

@@ -67,15 +67,14 @@ public record FindingKey(String place, List<String> failures) {
   private static String shape(String line) {
     return VALUE
         .matcher(withoutDates(line))
-        .replaceAll(
-            it ->
-                TELLING
-                        .matcher(withoutDates(line))
-                        .region(it.start(), it.end())
-                        .useTransparentBounds(true)
-                        .matches()
-                    ? "$0"
-                    : "#");
+        .replaceAll(it ->
+            TELLING
+                    .matcher(withoutDates(line))
+                    .region(it.start(), it.end())
+                    .useTransparentBounds(true)
+                    .matches()
+                ? "$0"
+                : "#");
   }
 
   private static String common(String one, String other) {
@@ -99,13 +98,12 @@ public record FindingKey(String place, List<String> failures) {
 
   static String pattern(String written, String star) {
     return Stream.of(written.splitWithDelimiters("[#*]", 0))
-        .map(
-            part ->
-                switch (part) {
-                  case "#" -> "(?:#|[0-9]++)(?:[-:.,_ T]{1,2}(?:#|[0-9]++))*";
-                  case "*" -> star;
-                  default -> Pattern.quote(part);
-                })
+        .map(part ->
+            switch (part) {
+              case "#" -> "(?:#|[0-9]++)(?:[-:.,_ T]{1,2}(?:#|[0-9]++))*";
+              case "*" -> star;
+              default -> Pattern.quote(part);
+            })
         .collect(Collectors.joining());
   }
 }

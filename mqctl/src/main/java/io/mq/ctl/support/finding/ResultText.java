@@ -82,20 +82,16 @@ public record ResultText(
   public static List<String> table(List<List<String>> rows) {
     String format =
         IntStream.range(0, rows.isEmpty() ? 0 : rows.getFirst().size())
-            .mapToObj(
-                column ->
-                    "%-"
-                        + rows.stream()
-                            .mapToInt(row -> row.get(column).length())
-                            .reduce(1, Math::max)
-                        + "s")
+            .mapToObj(column ->
+                "%-"
+                    + rows.stream().mapToInt(row -> row.get(column).length()).reduce(1, Math::max)
+                    + "s")
             .collect(Collectors.joining("  "));
     return IntStream.range(0, rows.size())
-        .mapToObj(
-            i -> {
-              String line = format.formatted(rows.get(i).toArray()).stripTrailing();
-              return i == 0 ? line.toUpperCase(Locale.ROOT) : line;
-            })
+        .mapToObj(i -> {
+          String line = format.formatted(rows.get(i).toArray()).stripTrailing();
+          return i == 0 ? line.toUpperCase(Locale.ROOT) : line;
+        })
         .toList();
   }
 }

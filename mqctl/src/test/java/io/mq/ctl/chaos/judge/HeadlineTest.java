@@ -142,14 +142,13 @@ class HeadlineTest {
   @Test
   void two_overlapping_gets_need_no_fault() throws IOException {
     String headline =
-        headline(
-            recorder -> {
-              put(recorder, "q1", "m1");
-              long first = recorder.invoke(3, "c2", "dequeue", "q1", null);
-              long second = recorder.invoke(3, "c3", "dequeue", "q1", null);
-              recorder.ok(4, first, "m1", "n1", 200);
-              recorder.ok(4, second, "m1", "n1", 200);
-            });
+        headline(recorder -> {
+          put(recorder, "q1", "m1");
+          long first = recorder.invoke(3, "c2", "dequeue", "q1", null);
+          long second = recorder.invoke(3, "c3", "dequeue", "q1", null);
+          recorder.ok(4, first, "m1", "n1", 200);
+          recorder.ok(4, second, "m1", "n1", 200);
+        });
 
     assertEquals("No fault needed: values came out twice.", headline);
   }
@@ -157,11 +156,10 @@ class HeadlineTest {
   @Test
   void a_message_can_come_out_of_another_topic() throws IOException {
     String headline =
-        headline(
-            recorder -> {
-              put(recorder, "q3", "m1");
-              get(recorder, "q2", "m1");
-            });
+        headline(recorder -> {
+          put(recorder, "q3", "m1");
+          get(recorder, "q2", "m1");
+        });
 
     assertEquals("No fault needed: values came out that had not been put.", headline);
   }
@@ -169,11 +167,10 @@ class HeadlineTest {
   @Test
   void a_message_whose_put_was_refused_is_not_called_never_put() throws IOException {
     String headline =
-        headline(
-            recorder -> {
-              recorder.fail(2, recorder.invoke(1, "c1", "enqueue", "q1", "m1"), "n1", 400, "no");
-              get(recorder, "q1", "m1");
-            });
+        headline(recorder -> {
+          recorder.fail(2, recorder.invoke(1, "c1", "enqueue", "q1", "m1"), "n1", 400, "no");
+          get(recorder, "q1", "m1");
+        });
 
     assertEquals("No fault needed: values came out that had not been put.", headline);
   }
@@ -181,13 +178,12 @@ class HeadlineTest {
   @Test
   void equal_faults_are_counted() throws IOException {
     String headline =
-        headline(
-            recorder -> {
-              recorder.ok(2, recorder.invoke(1, "c1", "create-topic", "q", null), null, "n1", 200);
-              fault(recorder, "kill", "n1");
-              fault(recorder, "kill", "n1");
-              recorder.ok(5, recorder.invoke(4, "c1", "create-topic", "q", null), null, "n1", 200);
-            });
+        headline(recorder -> {
+          recorder.ok(2, recorder.invoke(1, "c1", "create-topic", "q", null), null, "n1", 200);
+          fault(recorder, "kill", "n1");
+          fault(recorder, "kill", "n1");
+          recorder.ok(5, recorder.invoke(4, "c1", "create-topic", "q", null), null, "n1", 200);
+        });
 
     assertEquals("A topic was created twice. Before that, n1 was killed twice.", headline);
   }

@@ -21,16 +21,15 @@ class NodeReportTest {
       events.add(Json.parse(line.replace('\'', '"')));
     }
     return NodeReport.read(events, faults).stream()
-        .map(
-            report ->
-                "%d %s %s %s %d %s"
-                    .formatted(
-                        report.nanos(),
-                        report.node(),
-                        report.condition(),
-                        report.role(),
-                        report.term(),
-                        report.leader()))
+        .map(report ->
+            "%d %s %s %s %d %s"
+                .formatted(
+                    report.nanos(),
+                    report.node(),
+                    report.condition(),
+                    report.role(),
+                    report.term(),
+                    report.leader()))
         .toList();
   }
 

@@ -31,13 +31,12 @@ class OldEvidenceTest {
   }
 
   private static String marked(Sentence sentence) {
-    return sentence.render(
-        part ->
-            switch (part.kind()) {
-              case WORDS, DATA -> part.text();
-              case NODE -> "<" + part.text() + ">";
-              case TIME -> "<" + part.nanos() + ">";
-            });
+    return sentence.render(part ->
+        switch (part.kind()) {
+          case WORDS, DATA -> part.text();
+          case NODE -> "<" + part.text() + ">";
+          case TIME -> "<" + part.nanos() + ">";
+        });
   }
 
   @Test

@@ -118,10 +118,8 @@ final class ExhaustiveTwin {
 
   private static boolean conflict(Operation a, Operation b) {
     return steps(a).stream()
-        .anyMatch(
-            x ->
-                !x.isRead()
-                    && steps(b).stream().anyMatch(y -> !y.isRead() && y.key().equals(x.key())));
+        .anyMatch(x ->
+            !x.isRead() && steps(b).stream().anyMatch(y -> !y.isRead() && y.key().equals(x.key())));
   }
 
   private void apply(Map<Object, List<Object>> state, Step write) {
@@ -196,12 +194,11 @@ final class ExhaustiveTwin {
         .forEach(
             read -> longest.merge(read.key(), values(read), (a, b) -> b.size() > a.size() ? b : a));
     return longest.entrySet().stream()
-        .map(
-            list ->
-                list.getValue().stream()
-                    .map(value -> places.get(new Step(false, list.getKey(), value)))
-                    .filter(Objects::nonNull)
-                    .toList())
+        .map(list ->
+            list.getValue().stream()
+                .map(value -> places.get(new Step(false, list.getKey(), value)))
+                .filter(Objects::nonNull)
+                .toList())
         .allMatch(writers -> writers.equals(writers.stream().sorted().toList()));
   }
 

@@ -76,19 +76,18 @@ class TransactionCheckerTest {
 
   private static String tell(Level level, List<Operation> history, CheckReport report) {
     return history.stream()
-        .map(
-            t ->
-                t.op()
-                    + " "
-                    + t.process()
-                    + " "
-                    + t.outcome()
-                    + " "
-                    + t.callIndex()
-                    + ".."
-                    + t.returnIndex()
-                    + " "
-                    + (t.result() == null ? t.argument() : t.result()))
+        .map(t ->
+            t.op()
+                + " "
+                + t.process()
+                + " "
+                + t.outcome()
+                + " "
+                + t.callIndex()
+                + ".."
+                + t.returnIndex()
+                + " "
+                + (t.result() == null ? t.argument() : t.result()))
         .collect(Collectors.joining("\n", level + ": " + report.verdict().line() + "\n", "\n"));
   }
 

@@ -24,12 +24,11 @@ final class BruteForceChecker {
     return firstReturn == Operation.NEVER
         || remaining.stream()
             .filter(operation -> operation.callIndex() < firstReturn)
-            .anyMatch(
-                operation ->
-                    state
-                        .after(operation)
-                        .filter(next -> orderExists(without(operation, remaining), next))
-                        .isPresent());
+            .anyMatch(operation ->
+                state
+                    .after(operation)
+                    .filter(next -> orderExists(without(operation, remaining), next))
+                    .isPresent());
   }
 
   private static List<Operation> without(Operation gone, List<Operation> operations) {

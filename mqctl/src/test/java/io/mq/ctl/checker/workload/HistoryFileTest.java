@@ -113,10 +113,8 @@ class HistoryFileTest {
         assertTrue(!Workloads.check(history, CheckSettings.DEFAULT).verdict().reason().isEmpty());
         history
             .operations()
-            .forEach(
-                operation ->
-                    assertTrue(
-                        Workloads.describe(history, operation).startsWith(operation.process())));
+            .forEach(operation ->
+                assertTrue(Workloads.describe(history, operation).startsWith(operation.process())));
         StringWriter exported = new StringWriter();
         HistoryExport.porcupine(history, exported);
         assertTrue(Json.parseAny(exported.toString()) instanceof List);

@@ -350,13 +350,12 @@ class QueueCheckerTest {
   void evidence_stays_small_in_a_large_history() {
     StringBuilder picture = new StringBuilder();
     IntStream.range(0, 50)
-        .forEach(
-            i -> {
-              picture.append("c1 put m%03d %s|-|\n".formatted(i, " ".repeat(3 * i)));
-              if (i != 20) {
-                picture.append("c2 get m%03d %s|-|\n".formatted(i, " ".repeat(3 * i + 160)));
-              }
-            });
+        .forEach(i -> {
+          picture.append("c1 put m%03d %s|-|\n".formatted(i, " ".repeat(3 * i)));
+          if (i != 20) {
+            picture.append("c2 get m%03d %s|-|\n".formatted(i, " ".repeat(3 * i + 160)));
+          }
+        });
     Verdict verdict = CHECKER.check(Histories.draw(picture.toString())).verdict();
 
     Violation violation = assertInstanceOf(Verdict.Violated.class, verdict).violation();

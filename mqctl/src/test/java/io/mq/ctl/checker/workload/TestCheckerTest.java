@@ -64,13 +64,12 @@ class TestCheckerTest {
   /** Returns the verdicts on runs in which one test of a phase fails in each way. */
   private static String column(Phase phase, Map<String, String> options) {
     return Stream.of(FAILED, TOLERATED, UNREACHABLE, HUNG, UNSTARTABLE)
-        .map(
-            end ->
-                new Run(options)
-                    .test("t", BEFORE, phase == BEFORE ? end : PASSED)
-                    .kill(PASSED, phase == DURING ? end : PASSED)
-                    .test("t", AFTER, phase == AFTER ? end : PASSED)
-                    .verdict())
+        .map(end ->
+            new Run(options)
+                .test("t", BEFORE, phase == BEFORE ? end : PASSED)
+                .kill(PASSED, phase == DURING ? end : PASSED)
+                .test("t", AFTER, phase == AFTER ? end : PASSED)
+                .verdict())
         .collect(Collectors.joining(" "));
   }
 

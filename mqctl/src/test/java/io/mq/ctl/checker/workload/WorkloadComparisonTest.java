@@ -51,9 +51,8 @@ class WorkloadComparisonTest {
       boolean isValid(List<Operation> history) {
         return history.stream().allMatch(o -> new HashSet<>(o.values()).size() == o.values().size())
             && elementsOf(history)
-                .allMatch(
-                    element ->
-                        BruteForceChecker.linearizable(history, new Element(element, false)));
+                .allMatch(element ->
+                    BruteForceChecker.linearizable(history, new Element(element, false)));
       }
     },
     PN_COUNTER(SimulatedObject.Counter::new) {
@@ -61,15 +60,14 @@ class WorkloadComparisonTest {
       boolean isValid(List<Operation> history) {
         return history.stream()
             .filter(o -> o.f().equals("final-read") && o.outcome() == Outcome.OK)
-            .allMatch(
-                read ->
-                    canMake(
-                        (Long) read.value(),
-                        history.stream()
-                            .filter(o -> o.f().equals("add") && o.outcome() != Outcome.FAIL)
-                            .filter(o -> o.callIndex() < read.returnIndex())
-                            .toList(),
-                        read));
+            .allMatch(read ->
+                canMake(
+                    (Long) read.value(),
+                    history.stream()
+                        .filter(o -> o.f().equals("add") && o.outcome() != Outcome.FAIL)
+                        .filter(o -> o.callIndex() < read.returnIndex())
+                        .toList(),
+                    read));
       }
 
       private static boolean canMake(long sum, List<Operation> additions, Operation read) {
@@ -90,9 +88,8 @@ class WorkloadComparisonTest {
                 .filter(o -> o.kind() != Kind.DEQUEUE || o.outcome() == Outcome.OK)
                 .toList();
         return elementsOf(known)
-            .allMatch(
-                message ->
-                    BruteForceChecker.linearizable(known, new Message(message, false, false)));
+            .allMatch(message ->
+                BruteForceChecker.linearizable(known, new Message(message, false, false)));
       }
     },
     UNIQUE_IDS(SimulatedObject.Ids::new) {

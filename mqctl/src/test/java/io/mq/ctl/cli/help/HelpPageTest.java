@@ -91,18 +91,16 @@ class HelpPageTest {
     Everyday.COMMANDS.stream()
         .flatMap(group -> group.commands().stream())
         .forEach(name -> assertTrue(help.contains("\n  " + name + "  "), name));
-    Everyday.OPTIONS.forEach(
-        (name, options) -> {
-          CommandSpec command =
-              below(tree.model())
-                  .filter(each -> each.qualifiedName().equals(name))
-                  .findFirst()
-                  .orElseThrow();
-          List<OptionSpec> shown = Everyday.among(command.options(), command);
-          assertEquals(options.split(" ", -1).length, shown.size(), name);
-          assertTrue(
-              command.options().stream().filter(OptionSpec::required).allMatch(shown::contains));
-        });
+    Everyday.OPTIONS.forEach((name, options) -> {
+      CommandSpec command =
+          below(tree.model())
+              .filter(each -> each.qualifiedName().equals(name))
+              .findFirst()
+              .orElseThrow();
+      List<OptionSpec> shown = Everyday.among(command.options(), command);
+      assertEquals(options.split(" ", -1).length, shown.size(), name);
+      assertTrue(command.options().stream().filter(OptionSpec::required).allMatch(shown::contains));
+    });
   }
 
   @Test

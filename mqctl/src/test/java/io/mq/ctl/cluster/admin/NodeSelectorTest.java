@@ -28,14 +28,13 @@ class NodeSelectorTest {
   private static ClusterState cluster(int size) {
     List<NodeRecord> nodes =
         IntStream.rangeClosed(1, size)
-            .mapToObj(
-                number ->
-                    new NodeRecord(
-                        new NodeId(number),
-                        "127.0.0.1",
-                        4000 + number,
-                        5000 + number,
-                        Optional.empty()))
+            .mapToObj(number ->
+                new NodeRecord(
+                    new NodeId(number),
+                    "127.0.0.1",
+                    4000 + number,
+                    5000 + number,
+                    Optional.empty()))
             .toList();
     return new ClusterState("demo", "id", "s", "t", 0, nodes);
   }

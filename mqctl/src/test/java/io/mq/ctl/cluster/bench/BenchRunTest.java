@@ -40,12 +40,11 @@ class BenchRunTest {
 
     BenchResult result =
         new BenchRun(plan, _ -> {})
-            .run(
-                () ->
-                    () -> {
-                      Thread.sleep(2);
-                      return new Outcome.Done<>(2);
-                    });
+            .run(() ->
+                () -> {
+                  Thread.sleep(2);
+                  return new Outcome.Done<>(2);
+                });
 
     assertTrue(result.operations() > 0 && result.operations() <= 4 * 160, result.toString());
   }
@@ -56,12 +55,11 @@ class BenchRunTest {
     List<BenchRun.Progress> seen = new ArrayList<>();
     BenchResult result =
         new BenchRun(gets(4, Duration.ZERO), seen::add)
-            .run(
-                () ->
-                    () -> {
-                      Thread.sleep(2);
-                      return left.getAndDecrement() > 0 ? new Outcome.Done<>(2) : EMPTY;
-                    });
+            .run(() ->
+                () -> {
+                  Thread.sleep(2);
+                  return left.getAndDecrement() > 0 ? new Outcome.Done<>(2) : EMPTY;
+                });
     assertTrue(result.latencyMicros().min() >= 2_000, result.toString());
     assertTrue(result.latencyMicros().p50() <= result.latencyMicros().p99(), result.toString());
     assertEquals(400, result.operations());
@@ -89,15 +87,14 @@ class BenchRunTest {
 
     BenchResult result =
         new BenchRun(gets(2, Duration.ofMillis(300)), _ -> warm.countDown())
-            .run(
-                () -> {
-                  if (clients.incrementAndGet() == 1) {
-                    return fiveThenTen;
-                  }
-                  // The warm-up's time starts when the last client is there.
-                  waitFor("five calls").until(() -> calls.get() > 5);
-                  return () -> EMPTY;
-                });
+            .run(() -> {
+              if (clients.incrementAndGet() == 1) {
+                return fiveThenTen;
+              }
+              // The warm-up's time starts when the last client is there.
+              waitFor("five calls").until(() -> calls.get() > 5);
+              return () -> EMPTY;
+            });
 
     assertEquals(10, result.operations(), result.toString());
   }
@@ -107,18 +104,17 @@ class BenchRunTest {
     AtomicInteger number = new AtomicInteger();
     BenchResult result =
         new BenchRun(gets(1, Duration.ZERO), ignored -> {})
-            .run(
+            .run(() ->
                 () ->
-                    () ->
-                        switch (number.getAndIncrement()) {
-                          case 0 -> new Outcome.Refused<>(ErrorCode.TOPIC_UNKNOWN, "no topic");
-                          case 1 -> new Outcome.Unknown<>("no answer");
-                          case 2 -> {
-                            Thread.sleep(5);
-                            yield new Outcome.Done<>(1);
-                          }
-                          default -> EMPTY;
-                        });
+                    switch (number.getAndIncrement()) {
+                      case 0 -> new Outcome.Refused<>(ErrorCode.TOPIC_UNKNOWN, "no topic");
+                      case 1 -> new Outcome.Unknown<>("no answer");
+                      case 2 -> {
+                        Thread.sleep(5);
+                        yield new Outcome.Done<>(1);
+                      }
+                      default -> EMPTY;
+                    });
     assertEquals(1, result.refused());
     assertEquals(1, result.unknown());
     assertEquals("no answer", result.lastProblem());
@@ -147,31 +143,29 @@ class BenchRunTest {
     BenchPlan plan =
         new BenchPlan(BenchPlan.Operation.PUT, "t", 3, Duration.ZERO, Duration.ofMinutes(5), 1, 1);
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try {
-                calling.await();
-                user.interrupt();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        .start(() -> {
+          try {
+            calling.await();
+            user.interrupt();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     assertThrows(
         InterruptedException.class,
         () ->
             new BenchRun(plan, ignored -> {})
-                .run(
-                    () ->
-                        () -> {
-                          calling.countDown();
-                          try {
-                            Thread.sleep(Duration.ofMinutes(5));
-                          } catch (InterruptedException e) {
-                            stopped.countDown();
-                            throw e;
-                          }
-                          return new Outcome.Done<>(1);
-                        }));
+                .run(() ->
+                    () -> {
+                      calling.countDown();
+                      try {
+                        Thread.sleep(Duration.ofMinutes(5));
+                      } catch (InterruptedException e) {
+                        stopped.countDown();
+                        throw e;
+                      }
+                      return new Outcome.Done<>(1);
+                    }));
     assertTrue(stopped.await(120, TimeUnit.SECONDS), "a client did not stop");
   }
 
@@ -198,13 +192,12 @@ class BenchRunTest {
         new BenchRun(plan, _ -> waitFor("the requests").until(() -> sent.getCount() == 0));
 
     BenchResult result =
-        run.run(
-            () ->
-                () -> {
-                  sent.countDown();
-                  Thread.sleep(Duration.ofHours(1));
-                  return EMPTY;
-                });
+        run.run(() ->
+            () -> {
+              sent.countDown();
+              Thread.sleep(Duration.ofHours(1));
+              return EMPTY;
+            });
 
     assertEquals(List.of(0L, 3L), List.of(result.unknown(), run.unanswered()));
   }

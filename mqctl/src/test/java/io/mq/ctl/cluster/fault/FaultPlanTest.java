@@ -203,13 +203,12 @@ final class FaultPlanTest {
   private static List<String> lines(FaultPlan plan) {
     List<String> lines = new ArrayList<>();
     plan.specs()
-        .forEach(
-            (node, specs) -> {
-              for (FaultSpec spec : specs) {
-                assertEquals(5_000, spec.leaseMillis());
-                lines.add(node + ": " + spec.describe());
-              }
-            });
+        .forEach((node, specs) -> {
+          for (FaultSpec spec : specs) {
+            assertEquals(5_000, spec.leaseMillis());
+            lines.add(node + ": " + spec.describe());
+          }
+        });
     return lines;
   }
 }

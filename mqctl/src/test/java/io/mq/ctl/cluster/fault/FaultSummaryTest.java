@@ -31,9 +31,8 @@ class FaultSummaryTest {
     FaultPlan.ofLinks(
             new Effect.Block(), Link.between(from, to, bothWays), FaultPlan.Options.lease(millis))
         .specs()
-        .forEach(
-            (node, specs) ->
-                specs.forEach(spec -> faults.get(node).add(new FaultView("f", spec, millis))));
+        .forEach((node, specs) ->
+            specs.forEach(spec -> faults.get(node).add(new FaultView("f", spec, millis))));
   }
 
   private List<String> summaries() {

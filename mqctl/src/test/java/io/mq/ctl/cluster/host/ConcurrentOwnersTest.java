@@ -21,14 +21,13 @@ class ConcurrentOwnersTest {
       throws Exception {
     AtomicReference<Path> newest = new AtomicReference<>(home);
     CompletableFuture<Integer> adoptions =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int count = 0;
-              for (Path path = home; path != null; path = newest.get()) {
-                count += TemporaryFolder.adopt(path).isPresent() ? 1 : 0;
-              }
-              return count;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int count = 0;
+          for (Path path = home; path != null; path = newest.get()) {
+            count += TemporaryFolder.adopt(path).isPresent() ? 1 : 0;
+          }
+          return count;
+        });
     try {
       for (int i = 0; i < 200; i++) {
         Path path = Files.createDirectory(home.resolve("cluster" + i));

@@ -56,12 +56,11 @@ class FreePortsTest {
     AtomicBoolean asking = new AtomicBoolean(true);
     Thread asker =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  while (asking.get()) {
-                    FreePorts.isListening(IP, port);
-                  }
-                });
+            .start(() -> {
+              while (asking.get()) {
+                FreePorts.isListening(IP, port);
+              }
+            });
     int listened = 0;
     try {
       for (int i = 0; i < 300; i++) {

@@ -73,9 +73,8 @@ class GeneratedProgramsTest {
       List<AcceptedEntry> entries = new ArrayList<>();
       for (FindingKey key : SimulatedWorker.test(drawn.script(), 1).review().open()) {
         key.failures()
-            .forEach(
-                it ->
-                    entries.add(new AcceptedEntry(1, "crash", key.place(), List.of(it), "known")));
+            .forEach(it ->
+                entries.add(new AcceptedEntry(1, "crash", key.place(), List.of(it), "known")));
       }
       if (!entries.isEmpty()) {
         CrashResult result = accepting(drawn, entries);

@@ -102,15 +102,14 @@ class LinkFaultsTest {
     CountDownLatch passed = new CountDownLatch(1);
     Thread waiting =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try {
-                    faults.awaitUnblocked(N2, N1, FaultEvidence.NONE);
-                    passed.countDown();
-                  } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
+            .start(() -> {
+              try {
+                faults.awaitUnblocked(N2, N1, FaultEvidence.NONE);
+                passed.countDown();
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            });
 
     assertFalse(passed.await(50, TimeUnit.MILLISECONDS));
     faults.of(N1).clearAll();

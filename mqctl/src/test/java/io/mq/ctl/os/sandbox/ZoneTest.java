@@ -23,13 +23,9 @@ class ZoneTest {
   private final Zone zone =
       new Zone(
           IntStream.rangeClosed(1, 31)
-              .mapToObj(
-                  k ->
-                      new Names(
-                          NodeId.parse("n" + k).orElseThrow(),
-                          List.of("web-" + k, "web"),
-                          "",
-                          true))
+              .mapToObj(k ->
+                  new Names(
+                      NodeId.parse("n" + k).orElseThrow(), List.of("web-" + k, "web"), "", true))
               .toList(),
           each -> each.node().number() != 2,
           Addresses::of);

@@ -72,11 +72,10 @@ class ClientProgramTest {
   void a_line_that_comes_in_place_of_the_answer_is_quoted() {
     try (ClientProgram client = program("while read line; do echo null; done")) {
       Waits.waitFor("the line arrives before the timeout")
-          .until(
-              () ->
-                  assertThrows(IOException.class, () -> client.request("n1", READ, 200))
-                      .getMessage()
-                      .startsWith("invalid answer: null"));
+          .until(() ->
+              assertThrows(IOException.class, () -> client.request("n1", READ, 200))
+                  .getMessage()
+                  .startsWith("invalid answer: null"));
     }
   }
 }

@@ -183,12 +183,11 @@ public final class ShopTrial {
   private void findLostWork(Recovered recovered) {
     judged
         .findLostWork(recovered)
-        .ifPresent(
-            output -> {
-              last = TestEnd.LOST;
-              isDecided = true;
-              record(Phase.AFTER, now, output);
-            });
+        .ifPresent(output -> {
+          last = TestEnd.LOST;
+          isDecided = true;
+          record(Phase.AFTER, now, output);
+        });
   }
 
   private long nanos(long millis) {
@@ -208,14 +207,13 @@ public final class ShopTrial {
     List<io.mq.ctl.chaos.events.tests.Outage> outages =
         faults.stream()
             .filter(_ -> services.fromMillis() <= run.toMillis())
-            .map(
-                fault ->
-                    new io.mq.ctl.chaos.events.tests.Outage(
-                        List.of(fault.victim()),
-                        services.fromMillis(),
-                        services.toMillis() > run.toMillis() ? Long.MAX_VALUE : services.toMillis(),
-                        fault.outage() != Outage.OVERLOADED,
-                        fault.outage().status().orElse(0)))
+            .map(fault ->
+                new io.mq.ctl.chaos.events.tests.Outage(
+                    List.of(fault.victim()),
+                    services.fromMillis(),
+                    services.toMillis() > run.toMillis() ? Long.MAX_VALUE : services.toMillis(),
+                    fault.outage() != Outage.OVERLOADED,
+                    fault.outage().status().orElse(0)))
             .toList();
     last = judged.judge(run, phase, outages);
     record(phase, run.fromMillis, run.output);

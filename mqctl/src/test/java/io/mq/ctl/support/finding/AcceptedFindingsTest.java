@@ -117,12 +117,11 @@ class AcceptedFindingsTest {
     for (int i = 0; i < 300; i++) {
       List<String> texts =
           IntStream.range(0, 2 + i % 3)
-              .mapToObj(
-                  _ ->
-                      random
-                          .ints(random.nextInt(1, 5), 0, parts.size())
-                          .mapToObj(parts::get)
-                          .collect(Collectors.joining()))
+              .mapToObj(_ ->
+                  random
+                      .ints(random.nextInt(1, 5), 0, parts.size())
+                      .mapToObj(parts::get)
+                      .collect(Collectors.joining()))
               .map(text -> FindingKey.oneLine(text).isEmpty() ? "x" : text)
               .toList();
       FindingKey key = new FindingKey(texts.getFirst(), texts.subList(1, texts.size()));

@@ -16,15 +16,14 @@ class ResultTextTest {
   private static List<String> lines(int findings, boolean isVerbose) {
     List<Finding> all =
         IntStream.range(0, findings)
-            .mapToObj(
-                i ->
-                    new Finding(
-                        "EXITS",
-                        Status.VIOLATION,
-                        "Worker " + i + " exited.",
-                        List.of(),
-                        new Finding.Evidence(LOG, LOG, "mqctl chaos run", ""),
-                        Optional.empty()))
+            .mapToObj(i ->
+                new Finding(
+                    "EXITS",
+                    Status.VIOLATION,
+                    "Worker " + i + " exited.",
+                    List.of(),
+                    new Finding.Evidence(LOG, LOG, "mqctl chaos run", ""),
+                    Optional.empty()))
             .toList();
     return new ResultText(
             Status.VIOLATION, List.of("the", "table"), all, List.of("Verdict: VIOLATION"))

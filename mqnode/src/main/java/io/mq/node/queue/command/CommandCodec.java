@@ -408,11 +408,10 @@ public final class CommandCodec {
 
   private static void writeTexts(SortedMap<String, String> texts, ByteBuffer out) {
     out.putInt(texts.size());
-    texts.forEach(
-        (name, value) -> {
-          writeText(name, out);
-          writeText(value, out);
-        });
+    texts.forEach((name, value) -> {
+      writeText(name, out);
+      writeText(value, out);
+    });
   }
 
   private static SortedMap<String, String> readTexts(ByteBuffer in) {

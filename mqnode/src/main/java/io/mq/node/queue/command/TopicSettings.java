@@ -168,14 +168,13 @@ public record TopicSettings(
     }
     SortedMap<String, String> all = DEFAULT.allTexts();
     TreeMap<String, String> attributes = new TreeMap<>();
-    texts.forEach(
-        (name, value) -> {
-          if (name.startsWith(ATTRIBUTE)) {
-            attributes.put(name.substring(ATTRIBUTE.length()), value);
-          } else if (all.put(name, value) == null) {
-            throw new IllegalArgumentException("unknown setting " + name);
-          }
-        });
+    texts.forEach((name, value) -> {
+      if (name.startsWith(ATTRIBUTE)) {
+        attributes.put(name.substring(ATTRIBUTE.length()), value);
+      } else if (all.put(name, value) == null) {
+        throw new IllegalArgumentException("unknown setting " + name);
+      }
+    });
     int maxDeliveries = Integer.parseInt(all.get("maxDeliveries"));
     return new TopicSettings(
         Long.parseLong(all.get("delayMillis")),

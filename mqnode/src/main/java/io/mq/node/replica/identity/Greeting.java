@@ -48,12 +48,11 @@ public record Greeting(DirectoryId directory, Optional<Testimony> testimony, Sta
     fields.addAll(List.of(directory.id(), last.series(), last.number()));
     fields.add((long) directory.starts().size());
     directory.starts().forEach(start -> fields.add(start.nonce()));
-    testimony.ifPresent(
-        known -> {
-          DirectoryId.Start start = known.sighting().start();
-          fields.addAll(List.of(known.sighting().id(), start.series(), start.number()));
-          fields.addAll(List.of(start.nonce(), known.term().value(), known.acknowledged().value()));
-        });
+    testimony.ifPresent(known -> {
+      DirectoryId.Start start = known.sighting().start();
+      fields.addAll(List.of(known.sighting().id(), start.series(), start.number()));
+      fields.addAll(List.of(start.nonce(), known.term().value(), known.acknowledged().value()));
+    });
     Founding founding = status.claim().founding();
     fields.add(
         (status.hasJoined() ? JOINED : 0)

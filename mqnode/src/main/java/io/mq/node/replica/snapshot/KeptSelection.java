@@ -124,14 +124,13 @@ final class KeptSelection {
   }
 
   private Selected select(long covered, List<Entry> entries) throws IOException {
-    state.forEachBody(
-        (index, position, size) -> {
-          if (index > covered) {
-            needed.add(index, position);
-          } else {
-            before.add(index, size);
-          }
-        });
+    state.forEachBody((index, position, size) -> {
+      if (index > covered) {
+        needed.add(index, position);
+      } else {
+        before.add(index, size);
+      }
+    });
     List<KeptFile> selected = selectOldFiles(covered);
     for (Entry entry : entries) {
       if (entry.index().value() > covered) {
@@ -152,13 +151,12 @@ final class KeptSelection {
     for (int i = 0; i < files.size(); i++) {
       damaged[i] = kept.isDamaged(files.get(i));
     }
-    state.forEachBody(
-        (index, position, _) -> {
-          if (index <= covered
-              && (rewritten[before.fileWith(index)] || damaged[before.fileWith(index)])) {
-            needed.add(index, position);
-          }
-        });
+    state.forEachBody((index, position, _) -> {
+      if (index <= covered
+          && (rewritten[before.fileWith(index)] || damaged[before.fileWith(index)])) {
+        needed.add(index, position);
+      }
+    });
     needed.sort();
     List<KeptFile> selected = new ArrayList<>();
     for (int i = 0; i < files.size(); i++) {

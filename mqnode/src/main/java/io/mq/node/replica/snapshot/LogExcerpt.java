@@ -52,10 +52,9 @@ public record LogExcerpt(LogIndex after, List<Entry> entries) {
     Body wanted = Body.of(text);
     return entries.stream()
         .filter(entry -> entry.kind() == Entry.Kind.COMMAND)
-        .anyMatch(
-            entry ->
-                CommandCodec.decode(entry.payload()).bare() instanceof Command.Put put
-                    && put.messages().stream().map(Message::body).anyMatch(wanted::equals));
+        .anyMatch(entry ->
+            CommandCodec.decode(entry.payload()).bare() instanceof Command.Put put
+                && put.messages().stream().map(Message::body).anyMatch(wanted::equals));
   }
 
   private static Summary summary(Entry entry) {

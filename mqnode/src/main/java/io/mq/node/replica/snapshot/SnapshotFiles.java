@@ -108,15 +108,14 @@ public final class SnapshotFiles {
   /** Returns a loader that stores each message as a kept entry of its own. */
   public static BackupLoader<IOException> loader(KeptWriter kept) {
     // Term 0 precedes every election, so all entries of the next leader are newer.
-    return new BackupLoader<>(
-        (index, timeMillis, put) ->
-            kept.append(
-                Entry.of(
-                    new LogIndex(index),
-                    Term.ZERO,
-                    Entry.Kind.COMMAND,
-                    timeMillis,
-                    CommandCodec.encode(put))));
+    return new BackupLoader<>((index, timeMillis, put) ->
+        kept.append(
+            Entry.of(
+                new LogIndex(index),
+                Term.ZERO,
+                Entry.Kind.COMMAND,
+                timeMillis,
+                CommandCodec.encode(put))));
   }
 
   /** Reads a message. */

@@ -225,9 +225,8 @@ public final class AdminApi {
   private HttpResponse reloadUsers(HttpRequest request) throws ApiException {
     UserDirectory directory =
         info.users()
-            .orElseThrow(
-                () ->
-                    new ApiException(ErrorCode.NOT_FOUND, "this node was started without --users"));
+            .orElseThrow(() ->
+                new ApiException(ErrorCode.NOT_FOUND, "this node was started without --users"));
     directory.reload();
     return HttpResponse.json(200, Json.fields(StateView.users(directory)));
   }
@@ -314,10 +313,9 @@ public final class AdminApi {
       var _ = await(replica.startElection(), TIMEOUT_MILLIS);
     } else {
       CompletableFuture.delayedExecutor(afterMillis, TimeUnit.MILLISECONDS)
-          .execute(
-              () -> {
-                var _ = replica.startElection(); // The response was sent before.
-              });
+          .execute(() -> {
+            var _ = replica.startElection(); // The response was sent before.
+          });
     }
     return HttpResponse.json(202, Map.of("afterMillis", afterMillis));
   }
@@ -341,11 +339,10 @@ public final class AdminApi {
       throw new ApiException(ErrorCode.BUSY, "another backup is in progress; try again later");
     }
     CompletableFuture<AdminOutcome<Backup>> pending = replica.backUp();
-    request.whenEnded(
-        () -> {
-          backups.release();
-          var _ = pending.thenAccept(AdminApi::close); // Also if it comes too late.
-        });
+    request.whenEnded(() -> {
+      backups.release();
+      var _ = pending.thenAccept(AdminApi::close); // Also if it comes too late.
+    });
     return BackupStream.of(request, await(pending, TIMEOUT_MILLIS), info.isOpen());
   }
 

@@ -119,16 +119,15 @@ record StateView(
       Map<NodeId, MemberAddress> addresses,
       UnaryOperator<String> urls) {
     return nodes.stream()
-        .map(
-            node -> {
-              Optional<MemberAddress> address = Optional.ofNullable(addresses.get(node));
-              String suffrage = configuration.learners().contains(node) ? "learner" : "none";
-              return new AdminState.Member(
-                  node.toString(),
-                  address.map(MemberAddress::clientUrl).map(urls).orElse(null),
-                  address.map(MemberAddress::peerUrl).map(urls).orElse(null),
-                  configuration.isVoter(node) ? "voter" : suffrage);
-            })
+        .map(node -> {
+          Optional<MemberAddress> address = Optional.ofNullable(addresses.get(node));
+          String suffrage = configuration.learners().contains(node) ? "learner" : "none";
+          return new AdminState.Member(
+              node.toString(),
+              address.map(MemberAddress::clientUrl).map(urls).orElse(null),
+              address.map(MemberAddress::peerUrl).map(urls).orElse(null),
+              configuration.isVoter(node) ? "voter" : suffrage);
+        })
         .toList();
   }
 

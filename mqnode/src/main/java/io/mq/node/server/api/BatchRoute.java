@@ -137,16 +137,15 @@ final class BatchRoute {
     }
     return replica
         .startAll(request, commands)
-        .thenCompose(
-            answers -> {
-              for (int i = 0; i < answers.size(); i++) {
-                settle(admitted.get(i), answers.get(i));
-              }
-              // Finding the subscriber that is full may block.
-              return admitted.stream().anyMatch(each -> each.failedWith(ErrorCode.TOPIC_FULL))
-                  ? request.onThread(() -> respond(request, explained(request, operations)))
-                  : CompletableFuture.completedFuture(respond(request, operations));
-            });
+        .thenCompose(answers -> {
+          for (int i = 0; i < answers.size(); i++) {
+            settle(admitted.get(i), answers.get(i));
+          }
+          // Finding the subscriber that is full may block.
+          return admitted.stream().anyMatch(each -> each.failedWith(ErrorCode.TOPIC_FULL))
+              ? request.onThread(() -> respond(request, explained(request, operations)))
+              : CompletableFuture.completedFuture(respond(request, operations));
+        });
   }
 
   private static List<JsonObject> operationsOf(HttpRequest request) throws JsonException {

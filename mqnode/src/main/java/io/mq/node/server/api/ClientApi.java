@@ -60,11 +60,10 @@ public final class ClientApi implements AutoCloseable {
     routes.addAll(new RrmqRoutes(client, limits.maxBodyBytes()).routes());
     routes.addAll(new V1Routes(client, polling, subscriptions, limits.maxBodyBytes()).routes());
     // The routes that do not count as in flight need no replica, and so no leader.
-    routes.replaceAll(
-        route ->
-            route.admission() == Route.Admission.EXEMPT
-                ? route
-                : forwarder.around(route, request -> V1Routes.mayWait(route, request)));
+    routes.replaceAll(route ->
+        route.admission() == Route.Admission.EXEMPT
+            ? route
+            : forwarder.around(route, request -> V1Routes.mayWait(route, request)));
     routes.add(OpenApi.route(limits.maxBodyBytes()));
     routes.addAll(others.routes(client, polling, users));
     this.routes = List.copyOf(routes);

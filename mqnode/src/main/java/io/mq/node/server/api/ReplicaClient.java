@@ -115,10 +115,9 @@ public final class ReplicaClient {
     if (answer instanceof Answer.Done done
         && "true".equalsIgnoreCase(request.header(Headers.SHOW_ENTRY))) {
       done.entry()
-          .ifPresent(
-              at ->
-                  request.setResponseHeader(
-                      Headers.ENTRY, "term=" + at.term() + ", index=" + at.index()));
+          .ifPresent(at ->
+              request.setResponseHeader(
+                  Headers.ENTRY, "term=" + at.term() + ", index=" + at.index()));
     }
     return answer;
   }
@@ -162,14 +161,12 @@ public final class ReplicaClient {
   /** Like {@link #start}, for a put that has its session, with the failures of {@link #explain}. */
   public CompletableFuture<Result.Appended> startPut(HttpRequest request, Command put) {
     return startAsItIs(request, put, Result.Appended.class)
-        .exceptionallyCompose(
-            failure ->
-                failure instanceof ApiException e && e.code() == ErrorCode.TOPIC_FULL
-                    ? request.onThread(
-                        () -> {
-                          throw explain(e, (Command.Put) put.bare(), request.caller());
-                        })
-                    : CompletableFuture.failedFuture(failure));
+        .exceptionallyCompose(failure ->
+            failure instanceof ApiException e && e.code() == ErrorCode.TOPIC_FULL
+                ? request.onThread(() -> {
+                  throw explain(e, (Command.Put) put.bare(), request.caller());
+                })
+                : CompletableFuture.failedFuture(failure));
   }
 
   /**
@@ -197,19 +194,16 @@ public final class ReplicaClient {
     return new ApiException(
         ErrorCode.TOPIC_FULL,
         limited.stream()
-            .filter(
-                topic ->
-                    topic
-                        .settings()
-                        .limits()
-                        .areExceededBy(
-                            topic.messages() + put.messages().size(), topic.bytes() + bytes))
+            .filter(topic ->
+                topic
+                    .settings()
+                    .limits()
+                    .areExceededBy(topic.messages() + put.messages().size(), topic.bytes() + bytes))
             .findFirst()
-            .map(
-                full ->
-                    (caller.sees(full.topic()) ? "the subscriber " + full.topic() : "a subscriber")
-                        + " has reached its limit, which blocks puts to its source; take its"
-                        + " messages, raise its limit, or set its dropsOldest")
+            .map(full ->
+                (caller.sees(full.topic()) ? "the subscriber " + full.topic() : "a subscriber")
+                    + " has reached its limit, which blocks puts to its source; take its"
+                    + " messages, raise its limit, or set its dropsOldest")
             .orElse(ANY_IS_FULL));
   }
 
@@ -315,12 +309,11 @@ public final class ReplicaClient {
   private CompletableFuture<Answer> withTimeout(
       CompletableFuture<Answer> pending, ErrorCode onTimeout, String timeoutDetail) {
     deadlines.cancelAfter(pending, timeoutMillis);
-    return pending.exceptionally(
-        failure ->
-            failure instanceof CancellationException
-                ? new Answer.Failed(onTimeout, Optional.empty(), timeoutDetail)
-                : new Answer.Failed(
-                    ErrorCode.INTERNAL, Optional.empty(), "internal error: " + failure));
+    return pending.exceptionally(failure ->
+        failure instanceof CancellationException
+            ? new Answer.Failed(onTimeout, Optional.empty(), timeoutDetail)
+            : new Answer.Failed(
+                ErrorCode.INTERNAL, Optional.empty(), "internal error: " + failure));
   }
 
   /** Returns the result in an answer, or throws its failure. */

@@ -383,11 +383,10 @@ record V1Routes(
       throws ApiException {
     return replica
         .start(request, command, Result.ReceiptsChecked.class)
-        .thenApply(
-            checked -> {
-              settle(subscriptions, command, checked);
-              return HttpResponse.json(200, Responses.fields(checked));
-            });
+        .thenApply(checked -> {
+          settle(subscriptions, command, checked);
+          return HttpResponse.json(200, Responses.fields(checked));
+        });
   }
 
   /** Tells the subscriptions which receipts have come back. Fails if all receipts were stale. */

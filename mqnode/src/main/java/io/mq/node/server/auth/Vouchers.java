@@ -77,9 +77,8 @@ final class Vouchers {
     String others = request.header(OTHERS_HEADER);
     List<String> expected = sign(claim, request);
     return Stream.of((others == null ? signature : signature + " " + others).split(" "))
-        .anyMatch(
-            given ->
-                expected.stream().anyMatch(own -> MessageDigest.isEqual(bytes(own), bytes(given))));
+        .anyMatch(given ->
+            expected.stream().anyMatch(own -> MessageDigest.isEqual(bytes(own), bytes(given))));
   }
 
   private static byte[] bytes(String text) {

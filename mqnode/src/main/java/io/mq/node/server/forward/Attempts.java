@@ -74,20 +74,19 @@ final class Attempts {
       response = CompletableFuture.failedFuture(e);
     }
     var _ =
-        response.whenComplete(
-            (done, failure) -> {
-              if (failure instanceof ApiException e) {
-                if (waits && (leader.isPresent() || e.code() == ErrorCode.NOT_LEADER)) {
-                  // Or the next leader would wait in full again, beyond the timeout of the client.
-                  request.waited(millisSince(beganNanos));
-                }
-                failed(e, seenChanges);
-              } else if (failure != null) {
-                result.completeExceptionally(failure);
-              } else {
-                result.complete(done);
-              }
-            });
+        response.whenComplete((done, failure) -> {
+          if (failure instanceof ApiException e) {
+            if (waits && (leader.isPresent() || e.code() == ErrorCode.NOT_LEADER)) {
+              // Or the next leader would wait in full again, beyond the timeout of the client.
+              request.waited(millisSince(beganNanos));
+            }
+            failed(e, seenChanges);
+          } else if (failure != null) {
+            result.completeExceptionally(failure);
+          } else {
+            result.complete(done);
+          }
+        });
   }
 
   private CompletableFuture<HttpResponse> forward(Leader leader) {

@@ -85,16 +85,15 @@ public final class Forwarder {
    * @param waits selects the requests that may wait for messages
    */
   public Route around(Route route, Predicate<HttpRequest> waits) {
-    return route.with(
-        request -> {
-          if (isForwarded(request) || !isBalanced(request)) {
-            return route.handler().handle(request);
-          }
-          // Only its handler knows whether such a request needs the leader.
-          boolean mayBeLocal = request.queryNames().contains("consistency");
-          return new Attempts(this, request, route.handler(), Optional.empty(), waits.test(request))
-              .start(mayBeLocal ? Optional.empty() : known);
-        });
+    return route.with(request -> {
+      if (isForwarded(request) || !isBalanced(request)) {
+        return route.handler().handle(request);
+      }
+      // Only its handler knows whether such a request needs the leader.
+      boolean mayBeLocal = request.queryNames().contains("consistency");
+      return new Attempts(this, request, route.handler(), Optional.empty(), waits.test(request))
+          .start(mayBeLocal ? Optional.empty() : known);
+    });
   }
 
   /**
@@ -138,13 +137,11 @@ public final class Forwarder {
       leaderLostNanos = System.nanoTime();
     }
     followed = leader;
-    former.ifPresent(
-        node ->
-            AFTER_LAST_ANSWERS.execute(
-                () ->
-                    Optional.ofNullable(tunnels.get(node))
-                        .filter(_ -> !followed.equals(former))
-                        .ifPresent(Tunnel::retire)));
+    former.ifPresent(node ->
+        AFTER_LAST_ANSWERS.execute(() ->
+            Optional.ofNullable(tunnels.get(node))
+                .filter(_ -> !followed.equals(former))
+                .ifPresent(Tunnel::retire)));
   }
 
   long leaderChanges() {

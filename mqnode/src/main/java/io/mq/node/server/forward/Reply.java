@@ -16,9 +16,8 @@ record Reply(HttpFields headers, HttpResponse response) {
   /** Returns its error, unless that is a code of a later release. */
   Optional<ErrorCode> error() {
     return Optional.ofNullable(headers.get(Headers.ERROR))
-        .flatMap(
-            name ->
-                Stream.of(ErrorCode.values()).filter(code -> code.name().equals(name)).findFirst());
+        .flatMap(name ->
+            Stream.of(ErrorCode.values()).filter(code -> code.name().equals(name)).findFirst());
   }
 
   /** Returns it as a response of this node. */

@@ -130,14 +130,13 @@ abstract class TunnelEnd implements Pipe.Listener {
   public final void received(ByteBuffer message) {
     try {
       List<Packet> packets = read(message);
-      selector.execute(
-          () -> {
-            if (isClosed || isBlocked.getAsBoolean()) {
-              close();
-            } else {
-              packets.forEach(this::handle);
-            }
-          });
+      selector.execute(() -> {
+        if (isClosed || isBlocked.getAsBoolean()) {
+          close();
+        } else {
+          packets.forEach(this::handle);
+        }
+      });
     } catch (IOException e) {
       closed();
     }

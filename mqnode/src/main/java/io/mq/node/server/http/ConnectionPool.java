@@ -97,13 +97,10 @@ final class ConnectionPool {
     if (!hasCandidate(accepted) && System.nanoTime() - nextSearch >= 0) {
       candidates.clear();
       ports.stream()
-          .flatMap(
-              port ->
-                  port.endPoints()
-                      .map(
-                          end ->
-                              new Candidate(
-                                  port, new WeakReference<>(end), end.risk(), end.getIdleFor())))
+          .flatMap(port ->
+              port.endPoints()
+                  .map(end ->
+                      new Candidate(port, new WeakReference<>(end), end.risk(), end.getIdleFor())))
           .filter(candidate -> candidate.risk() != Risk.BUSY)
           .sorted(
               Comparator.comparing(Candidate::risk).thenComparingLong(each -> -each.idleMillis()))

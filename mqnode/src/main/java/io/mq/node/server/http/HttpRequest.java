@@ -139,9 +139,8 @@ public final class HttpRequest implements ReceivedRequest {
     }
     return queryFields()
         .get(name)
-        .orElseThrow(
-            () ->
-                ApiException.badRequest("invalid percent-encoding in the query string " + query()));
+        .orElseThrow(() ->
+            ApiException.badRequest("invalid percent-encoding in the query string " + query()));
   }
 
   /** Returns the names of the parameters in the query string, each as often as it occurs. */
@@ -316,14 +315,13 @@ public final class HttpRequest implements ReceivedRequest {
   public <T> CompletableFuture<T> onThread(Callable<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     port.threads()
-        .execute(
-            () -> {
-              try {
-                result.complete(task.call());
-              } catch (Exception | Error e) {
-                result.completeExceptionally(e);
-              }
-            });
+        .execute(() -> {
+          try {
+            result.complete(task.call());
+          } catch (Exception | Error e) {
+            result.completeExceptionally(e);
+          }
+        });
     return result;
   }
 

@@ -77,19 +77,16 @@ public final class HttpServer implements AutoCloseable {
             hostNames, users, limits, virtualThreads, threads::onSelector, observer, log);
     boolean requiresTls = port.tls().filter(PortTls::isRequired).isPresent();
     this.javalin =
-        Javalin.create(
-            config -> {
-              configure(config, threads);
-              config.jetty.addConnector(
-                  (server, http) -> open(server, http, port, port.tls(), limits));
-              config.jetty.modifyServer(
-                  server -> {
-                    server.setDynamic(false); // Or Jetty assumes that handlers block.
-                    server.setHandler(new HotRoutes(table, shared, requiresTls));
-                    server.setErrorHandler(ErrorResponses::jettyError);
-                  });
-              new JavalinRoutes(table, shared).install(routes, config);
-            });
+        Javalin.create(config -> {
+          configure(config, threads);
+          config.jetty.addConnector((server, http) -> open(server, http, port, port.tls(), limits));
+          config.jetty.modifyServer(server -> {
+            server.setDynamic(false); // Or Jetty assumes that handlers block.
+            server.setHandler(new HotRoutes(table, shared, requiresTls));
+            server.setErrorHandler(ErrorResponses::jettyError);
+          });
+          new JavalinRoutes(table, shared).install(routes, config);
+        });
     LazyFields.initialize(javalin.unsafe.servlet.getValue().getServlet());
     javalin.start();
     Server server = javalin.jettyServer().server();
@@ -105,24 +102,22 @@ public final class HttpServer implements AutoCloseable {
     // Bodies are small and clients are near.
     config.http.compressionStrategy = CompressionStrategy.NONE;
     config.jetty.threadPool = threads;
-    config.jetty.modifyHttpConfiguration(
-        http -> {
-          // The non-standard %u0041 cannot be decoded.
-          http.setUriCompliance(http.getUriCompliance().without("mq", Violation.UTF16_ENCODINGS));
-          // Jetty keeps a pool for each size of buffer, and searches it from the start. With the
-          // size of a request's buffer, each response would pass those of all requests in flight.
-          http.setResponseHeaderSize(http.getInputBufferSize() + POOL_STEP_BYTES);
-        });
+    config.jetty.modifyHttpConfiguration(http -> {
+      // The non-standard %u0041 cannot be decoded.
+      http.setUriCompliance(http.getUriCompliance().without("mq", Violation.UTF16_ENCODINGS));
+      // Jetty keeps a pool for each size of buffer, and searches it from the start. With the
+      // size of a request's buffer, each response would pass those of all requests in flight.
+      http.setResponseHeaderSize(http.getInputBufferSize() + POOL_STEP_BYTES);
+    });
     // Topics may contain slashes, sent as %2F.
-    config.jetty.modifyServletContextHandler(
-        handler -> {
-          handler.setErrorHandler(ErrorResponses::jettyError);
-          handler.getServletHandler().setDecodeAmbiguousURIs(true);
-          // Javalin creates a session for each WebSocket; let these expire soon.
-          handler.getSessionHandler().setMaxInactiveInterval(SESSION_SECONDS);
-          // No client returns to its session, and parsed cookies take 25 times their length.
-          handler.getSessionHandler().setUsingCookies(false);
-        });
+    config.jetty.modifyServletContextHandler(handler -> {
+      handler.setErrorHandler(ErrorResponses::jettyError);
+      handler.getServletHandler().setDecodeAmbiguousURIs(true);
+      // Javalin creates a session for each WebSocket; let these expire soon.
+      handler.getSessionHandler().setMaxInactiveInterval(SESSION_SECONDS);
+      // No client returns to its session, and parsed cookies take 25 times their length.
+      handler.getSessionHandler().setUsingCookies(false);
+    });
   }
 
   private static Connector open(

@@ -15,11 +15,10 @@ record JavalinRoutes(RouteTable table, Exchange.Port port) {
   void install(List<Route> routes, JavalinConfig config) {
     for (Route route : routes) {
       if (route.serving() instanceof Route.Serving.WebSocket socket) {
-        config.jetty.modifyWebSocketServletFactory(
-            factory -> {
-              factory.setMaxBinaryMessageSize(socket.maxMessageBytes());
-              factory.setIdleTimeout(socket.idleTimeout());
-            });
+        config.jetty.modifyWebSocketServletFactory(factory -> {
+          factory.setMaxBinaryMessageSize(socket.maxMessageBytes());
+          factory.setIdleTimeout(socket.idleTimeout());
+        });
         config.routes.wsBeforeUpgrade(route.path(), this::beforeUpgrade);
         config.routes.ws(route.path(), socket.listeners());
       }

@@ -51,15 +51,14 @@ final class ResponseStream extends OutputStream {
       Callback.Completable sent = send(step, !rest.hasRemaining());
       if (sent.state() != Future.State.SUCCESS || !rest.hasRemaining()) {
         var _ =
-            sent.whenComplete(
-                (_, failure) -> {
-                  transfer.stopWaitingForClient();
-                  if (failure == null && rest.hasRemaining()) {
-                    sendRest(rest, whenSent);
-                  } else {
-                    whenSent.accept(failure);
-                  }
-                });
+            sent.whenComplete((_, failure) -> {
+              transfer.stopWaitingForClient();
+              if (failure == null && rest.hasRemaining()) {
+                sendRest(rest, whenSent);
+              } else {
+                whenSent.accept(failure);
+              }
+            });
         return;
       }
       transfer.stopWaitingForClient();

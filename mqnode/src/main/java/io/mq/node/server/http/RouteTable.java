@@ -25,10 +25,9 @@ final class RouteTable {
 
     String parameter(String name) throws ApiException {
       return PercentEncoding.segment(parameters.get(name))
-          .orElseThrow(
-              () ->
-                  ApiException.badRequest(
-                      "the " + name + " name in the path is not percent-encoded UTF-8"));
+          .orElseThrow(() ->
+              ApiException.badRequest(
+                  "the " + name + " name in the path is not percent-encoded UTF-8"));
     }
   }
 

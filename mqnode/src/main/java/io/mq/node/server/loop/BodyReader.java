@@ -51,14 +51,13 @@ final class BodyReader {
   }
 
   private void run(Executor executor, KeptEntries.View kept, Runnable read) {
-    executor.execute(
-        () -> {
-          if (isClosed) {
-            kept.close();
-          } else {
-            read.run();
-          }
-        });
+    executor.execute(() -> {
+      if (isClosed) {
+        kept.close();
+      } else {
+        read.run();
+      }
+    });
   }
 
   /** Finishes the current read and drops the others. */

@@ -117,12 +117,11 @@ final class Samples {
     counter("mq_scrub_passes_total", Labels.EMPTY, disk.scrubPasses());
     resources
         .certificates()
-        .forEach(
-            (kind, expiry) ->
-                gauge(
-                    "mq_certificate_expiry_timestamp_seconds",
-                    Labels.of("certificate", kind),
-                    expiry.getEpochSecond()));
+        .forEach((kind, expiry) ->
+            gauge(
+                "mq_certificate_expiry_timestamp_seconds",
+                Labels.of("certificate", kind),
+                expiry.getEpochSecond()));
   }
 
   private void memory(String part, Resources.Memory memory) {

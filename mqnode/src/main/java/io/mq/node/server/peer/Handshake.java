@@ -221,10 +221,8 @@ final class Handshake {
    */
   Optional<String> confirm(Hello hello, String challenge, String answer) {
     return secrets.stream()
-        .filter(
-            secret ->
-                self.secrets().isEmpty()
-                    || isSame(proof(secret, "serve", hello, challenge), answer))
+        .filter(secret ->
+            self.secrets().isEmpty() || isSame(proof(secret, "serve", hello, challenge), answer))
         .findFirst()
         .map(secret -> proof(secret, "confirm", hello, challenge));
   }

@@ -245,10 +245,9 @@ public final class PeerEndpoint {
     } finally {
       authorizer
           .greet(peer)
-          .ifPresent(
-              text ->
-                  request.setResponseHeader(
-                      Handshake.STORAGE, handshake.signGreeting(hello, false, text)));
+          .ifPresent(text ->
+              request.setResponseHeader(
+                  Handshake.STORAGE, handshake.signGreeting(hello, false, text)));
     }
     if (request.header("Sec-WebSocket-Version") == null) {
       throw ApiException.badRequest(PATH + " accepts WebSocket connections only");
@@ -285,12 +284,11 @@ public final class PeerEndpoint {
   private void opened(WsContext link) {
     link.session.setMaxBinaryMessageSize(MAX_CONFIRMATION_BYTES);
     CompletableFuture.delayedExecutor(CONFIRM_MILLIS, TimeUnit.MILLISECONDS)
-        .execute(
-            () -> {
-              if (!isCurrent(link)) {
-                link.session.disconnect();
-              }
-            });
+        .execute(() -> {
+          if (!isCurrent(link)) {
+            link.session.disconnect();
+          }
+        });
   }
 
   private void received(WsBinaryMessageContext message) {

@@ -308,20 +308,18 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
     Map<NodeId, Peer> next = new TreeMap<>(peers);
     List<Peer> opened = new ArrayList<>();
     wanted()
-        .forEach(
-            (peer, url) -> {
-              Peer before = next.get(peer);
-              List<String> urls =
-                  Stream.of(url, fallbacks.getOrDefault(peer, url)).distinct().toList();
-              if (before == null || !before.connector().keepsUrl(urls)) {
-                Peer now = opener.apply(peer, urls);
-                next.put(peer, now);
-                opened.add(now);
-                if (before != null) {
-                  before.close();
-                }
-              }
-            });
+        .forEach((peer, url) -> {
+          Peer before = next.get(peer);
+          List<String> urls = Stream.of(url, fallbacks.getOrDefault(peer, url)).distinct().toList();
+          if (before == null || !before.connector().keepsUrl(urls)) {
+            Peer now = opener.apply(peer, urls);
+            next.put(peer, now);
+            opened.add(now);
+            if (before != null) {
+              before.close();
+            }
+          }
+        });
     peers = next;
     opened.forEach(peer -> peer.link().dial());
   }
@@ -329,13 +327,12 @@ public final class PeerLinks implements Links, PeerEndpoint.PeerListener, AutoCl
   private synchronized void closeUnused() {
     Map<NodeId, Peer> next = new TreeMap<>(peers);
     SortedMap<NodeId, String> wanted = wanted();
-    peers.forEach(
-        (node, peer) -> {
-          if (!wanted.containsKey(node)) {
-            peer.close();
-            next.remove(node);
-          }
-        });
+    peers.forEach((node, peer) -> {
+      if (!wanted.containsKey(node)) {
+        peer.close();
+        next.remove(node);
+      }
+    });
     peers = next;
   }
 

@@ -103,13 +103,12 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
             type,
             fields
                 .text(type.startsWith(BINARY) ? "BinaryValue" : "StringValue")
-                .orElseThrow(
-                    () ->
-                        new SqsException(
-                            SqsError.INVALID_PARAMETER,
-                            "Message (user) attribute '%s' must contain a non-empty value of type"
-                                    .formatted(name)
-                                + " '%s'.".formatted(type))));
+                .orElseThrow(() ->
+                    new SqsException(
+                        SqsError.INVALID_PARAMETER,
+                        "Message (user) attribute '%s' must contain a non-empty value of type"
+                                .formatted(name)
+                            + " '%s'.".formatted(type))));
     try {
       var _ = attribute.bytes();
       if (type.startsWith("Number")) {
@@ -147,12 +146,11 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
       return NONE;
     }
     TreeMap<String, Attribute> all = new TreeMap<>();
-    texts.forEach(
-        (name, value) -> {
-          if (NAME.matcher(name).matches()) {
-            all.put(name, readable(new Attribute(texts.getOrDefault(name + TYPE, STRING), value)));
-          }
-        });
+    texts.forEach((name, value) -> {
+      if (NAME.matcher(name).matches()) {
+        all.put(name, readable(new Attribute(texts.getOrDefault(name + TYPE, STRING), value)));
+      }
+    });
     return new MessageAttributes(all);
   }
 
@@ -169,13 +167,12 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
   /** Returns the attributes as a topic stores them. */
   SortedMap<String, String> texts() {
     TreeMap<String, String> texts = new TreeMap<>();
-    all.forEach(
-        (name, attribute) -> {
-          texts.put(name, attribute.value);
-          if (!attribute.type.equals(STRING)) {
-            texts.put(name + TYPE, attribute.type);
-          }
-        });
+    all.forEach((name, attribute) -> {
+      texts.put(name, attribute.value);
+      if (!attribute.type.equals(STRING)) {
+        texts.put(name + TYPE, attribute.type);
+      }
+    });
     return texts;
   }
 
@@ -187,11 +184,10 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
     Predicate<String> isWanted =
         name ->
             wanted.stream()
-                .anyMatch(
-                    each ->
-                        each.equals(name)
-                            || (each.endsWith(".*")
-                                && name.startsWith(each.substring(0, each.length() - 2))));
+                .anyMatch(each ->
+                    each.equals(name)
+                        || (each.endsWith(".*")
+                            && name.startsWith(each.substring(0, each.length() - 2))));
     TreeMap<String, Attribute> selected = new TreeMap<>(all);
     selected.keySet().removeIf(isWanted.negate());
     return new MessageAttributes(selected);
@@ -211,13 +207,12 @@ record MessageAttributes(SortedMap<String, Attribute> all) {
   /** Returns the digest with which SDKs verify the attributes. */
   String md5() {
     MessageDigest digest = newMd5();
-    all.forEach(
-        (name, attribute) -> {
-          update(digest, name.getBytes(StandardCharsets.UTF_8));
-          update(digest, attribute.type.getBytes(StandardCharsets.UTF_8));
-          digest.update((byte) (attribute.isBinary() ? 2 : 1));
-          update(digest, attribute.bytes());
-        });
+    all.forEach((name, attribute) -> {
+      update(digest, name.getBytes(StandardCharsets.UTF_8));
+      update(digest, attribute.type.getBytes(StandardCharsets.UTF_8));
+      digest.update((byte) (attribute.isBinary() ? 2 : 1));
+      update(digest, attribute.bytes());
+    });
     return HexFormat.of().formatHex(digest.digest());
   }
 

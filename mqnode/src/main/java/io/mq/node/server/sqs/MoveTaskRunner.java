@@ -70,14 +70,13 @@ final class MoveTaskRunner implements AutoCloseable {
     return threads.computeIfAbsent(
         task.text(MoveTask.HANDLE),
         handle ->
-            Thread.startVirtualThread(
-                () -> {
-                  try {
-                    new Run(source, handle).toEnd();
-                  } finally {
-                    threads.remove(handle);
-                  }
-                }));
+            Thread.startVirtualThread(() -> {
+              try {
+                new Run(source, handle).toEnd();
+              } finally {
+                threads.remove(handle);
+              }
+            }));
   }
 
   private boolean leads() {

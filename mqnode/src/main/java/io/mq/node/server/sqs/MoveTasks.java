@@ -155,12 +155,11 @@ record MoveTasks(ReplicaClient replica, Queues queues, MoveTaskRunner runner) {
   private Queue find(String parameter, String arn) throws SqsException, ApiException {
     return queues
         .find(Queue.nameInArn(arn))
-        .orElseThrow(
-            () ->
-                new SqsException(
-                    SqsError.RESOURCE_UNKNOWN,
-                    "The resource that you specified for the "
-                        + parameter
-                        + " parameter doesn't exist."));
+        .orElseThrow(() ->
+            new SqsException(
+                SqsError.RESOURCE_UNKNOWN,
+                "The resource that you specified for the "
+                    + parameter
+                    + " parameter doesn't exist."));
   }
 }

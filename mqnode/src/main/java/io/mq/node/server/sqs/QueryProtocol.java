@@ -102,10 +102,9 @@ record QueryProtocol() implements Protocol {
 
   private static String decode(byte[] form, int start, int end) throws SqsException {
     return PercentEncoding.field(form, start, end)
-        .orElseThrow(
-            () ->
-                new SqsException(
-                    SqsError.MALFORMED, "invalid form field: it is not percent-encoded UTF-8"));
+        .orElseThrow(() ->
+            new SqsException(
+                SqsError.MALFORMED, "invalid form field: it is not percent-encoded UTF-8"));
   }
 
   /** Adds the value of a name such as {@code Tag.1.Key} to nested maps. */
@@ -238,14 +237,13 @@ record QueryProtocol() implements Protocol {
     }
 
     void structure(Map<?, ?> fields) {
-      fields.forEach(
-          (name, value) -> {
-            switch (value) {
-              case List<?> list -> list.forEach(each -> element(singular(name), each));
-              case Map<?, ?> map -> map.forEach((key, each) -> entry(singular(name), key, each));
-              default -> text(name.toString(), value);
-            }
-          });
+      fields.forEach((name, value) -> {
+        switch (value) {
+          case List<?> list -> list.forEach(each -> element(singular(name), each));
+          case Map<?, ?> map -> map.forEach((key, each) -> entry(singular(name), key, each));
+          default -> text(name.toString(), value);
+        }
+      });
     }
 
     private void element(String tag, Object value) {

@@ -255,10 +255,9 @@ final class QueueAttributes {
     settings
         .deadLetters()
         .ifPresent(rule -> all.put(REDRIVE_POLICY, redrivePolicy(request, rule, settings)));
-    StoredAttributes.NAMES.forEach(
-        name ->
-            Optional.ofNullable(settings.attributes().get(name))
-                .ifPresent(value -> all.put(name, value)));
+    StoredAttributes.NAMES.forEach(name ->
+        Optional.ofNullable(settings.attributes().get(name))
+            .ifPresent(value -> all.put(name, value)));
     return all;
   }
 

@@ -278,12 +278,11 @@ record QueueOperations(Queues queues) {
         .topic()
         .settings()
         .attributes()
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith(TAG)) {
-                tags.put(name.substring(TAG.length()), value);
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith(TAG)) {
+            tags.put(name.substring(TAG.length()), value);
+          }
+        });
     return tags.isEmpty() ? Map.of() : Map.of("Tags", tags);
   }
 

@@ -111,21 +111,18 @@ public final class SqsApi implements Route.Api, AutoCloseable {
   /** Makes one attempt at this node, when the request's turn has come. */
   private static CompletableFuture<HttpResponse> run(
       Request request, Operations.Operation operation, InFlightLimit inFlight) {
-    return request.inTurn(
-        () -> {
-          try {
-            return operation
-                .start(request)
-                .orElseGet(
-                    () ->
-                        CompletableFuture.completedFuture(request)
-                            .thenComposeAsync(
-                                it -> runBlocking(it, operation, inFlight),
-                                request.http().threads()));
-          } catch (SqsException e) {
-            return CompletableFuture.completedFuture(request.protocol().error(e));
-          }
-        });
+    return request.inTurn(() -> {
+      try {
+        return operation
+            .start(request)
+            .orElseGet(() ->
+                CompletableFuture.completedFuture(request)
+                    .thenComposeAsync(
+                        it -> runBlocking(it, operation, inFlight), request.http().threads()));
+      } catch (SqsException e) {
+        return CompletableFuture.completedFuture(request.protocol().error(e));
+      }
+    });
   }
 
   private static CompletableFuture<HttpResponse> runBlocking(

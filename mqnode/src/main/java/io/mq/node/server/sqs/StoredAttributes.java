@@ -73,11 +73,10 @@ final class StoredAttributes {
     return Optional.ofNullable(target.topic().settings().attributes().get(REDRIVE_ALLOW_POLICY))
         .flatMap(StoredAttributes::parse)
         .filter(StoredAttributes::isAllowPolicy)
-        .map(
-            policy ->
-                policy.text("redrivePermission", "").equals("allowAll")
-                    || sourceArns(policy).stream()
-                        .anyMatch(arn -> String.valueOf(arn).endsWith(":" + source)))
+        .map(policy ->
+            policy.text("redrivePermission", "").equals("allowAll")
+                || sourceArns(policy).stream()
+                    .anyMatch(arn -> String.valueOf(arn).endsWith(":" + source)))
         .orElse(true);
   }
 

@@ -70,14 +70,13 @@ final class FeatureClients {
   private void addStragglerClient() {
     long thinkNanos = sim.options.load().thinkNanos() / 4;
     addOnlyClient("s1", new StragglerWork(sim.seeds.of("work s1")), thinkNanos);
-    drains.add(
-        () -> {
-          LeaseClient.Plan purge = StragglerWork.purge();
-          all.drain(
-              new LeaseClient(
-                  all, "send", true, purge, DRAIN_THINK_NANOS, selfCheckedCalls, new TreeSet<>()),
-              _ -> DiskUse.awaitBound(sim));
-        });
+    drains.add(() -> {
+      LeaseClient.Plan purge = StragglerWork.purge();
+      all.drain(
+          new LeaseClient(
+              all, "send", true, purge, DRAIN_THINK_NANOS, selfCheckedCalls, new TreeSet<>()),
+          _ -> DiskUse.awaitBound(sim));
+    });
   }
 
   /** Its topics are not drained, so later checks must not use them as known, empty ones. */
@@ -92,11 +91,10 @@ final class FeatureClients {
       String name = "l" + i;
       add(name, random.nextInt(3) != 0, new LeaseClient.Work(name, sim.seeds.of("work " + name)));
     }
-    drains.add(
-        () ->
-            all.drain(
-                drainer("lend", calls, LeaseClient.TOPIC),
-                drained -> LeaseChecker.check(calls, drained)));
+    drains.add(() ->
+        all.drain(
+            drainer("lend", calls, LeaseClient.TOPIC),
+            drained -> LeaseChecker.check(calls, drained)));
   }
 
   private void addJobClients(RandomGenerator random) {
@@ -105,11 +103,10 @@ final class FeatureClients {
       String name = "j" + i;
       add(name, random.nextInt(3) != 0, new JobWork(name, topic, sim.seeds.of("work " + name)));
     }
-    drains.add(
-        () ->
-            all.drain(
-                drainer("jend", calls, JobWork.JOBS, JobWork.FAILED, JobWork.COPIES),
-                drained -> JobChecker.check(calls, topic, drained)));
+    drains.add(() ->
+        all.drain(
+            drainer("jend", calls, JobWork.JOBS, JobWork.FAILED, JobWork.COPIES),
+            drained -> JobChecker.check(calls, topic, drained)));
   }
 
   private void addPrefetchClients(RandomGenerator random) {
@@ -122,11 +119,10 @@ final class FeatureClients {
       clients.add(
           new LeaseClient(all, name, hasSession, work, thinkNanos, prefetchCalls, knownTopics));
     }
-    drains.add(
-        () ->
-            all.drain(
-                drainer("pend", prefetchCalls, PrefetchWork.TOPIC, PrefetchWork.DEAD_LETTERS),
-                drained -> PrefetchChecker.check(prefetchCalls, maxDeliveries, drained)));
+    drains.add(() ->
+        all.drain(
+            drainer("pend", prefetchCalls, PrefetchWork.TOPIC, PrefetchWork.DEAD_LETTERS),
+            drained -> PrefetchChecker.check(prefetchCalls, maxDeliveries, drained)));
   }
 
   private void add(String name, boolean hasSession, LeaseClient.Plan plan) {

@@ -133,9 +133,8 @@ final class JobChecker {
         () -> one.message().toString());
     InvariantViolation.check(
         calls.stream()
-            .filter(
-                call ->
-                    call.command() instanceof Acknowledge ack && ack.topic().equals(JobWork.JOBS))
+            .filter(call ->
+                call.command() instanceof Acknowledge ack && ack.topic().equals(JobWork.JOBS))
             .flatMap(call -> call.honoured().stream())
             .noneMatch(receipt -> receipt.messageId() == reason.messageId()),
         "an acknowledged message is no dead letter",
@@ -206,10 +205,9 @@ final class JobChecker {
   /** Returns the earliest moment at which a receipt may have been used. */
   private long firstNamedNanos(Got one) {
     return calls.stream()
-        .filter(
-            call ->
-                call.command().topic().equals(one.topic())
-                    && call.receipts().contains(one.message().receipt()))
+        .filter(call ->
+            call.command().topic().equals(one.topic())
+                && call.receipts().contains(one.message().receipt()))
         .mapToLong(Call::fromNanos)
         .min()
         .orElse(Long.MAX_VALUE);
@@ -275,10 +273,9 @@ final class JobChecker {
 
   private boolean wasAcknowledged(Got one) {
     return calls.stream()
-        .anyMatch(
-            call ->
-                call.command() instanceof Acknowledge settled
-                    && settled.topic().equals(one.topic())
-                    && settled.receipts().contains(one.message().receipt()));
+        .anyMatch(call ->
+            call.command() instanceof Acknowledge settled
+                && settled.topic().equals(one.topic())
+                && settled.receipts().contains(one.message().receipt()));
   }
 }

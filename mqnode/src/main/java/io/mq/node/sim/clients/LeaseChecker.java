@@ -246,21 +246,19 @@ final class LeaseChecker {
   }
 
   private static void checkReceipts(long id, Message message) {
-    message.acknowledged.forEach(
-        (attempt, call) ->
-            InvariantViolation.check(
-                message.deliveries.higherKey(attempt) == null
-                    && message.acknowledged.size() == 1
-                    && !message.returned.containsKey(attempt),
-                "an acknowledged message is not delivered again (lesson 35)",
-                () -> id + " was delivered again after " + call));
-    message.returned.forEach(
-        (attempt, call) ->
-            InvariantViolation.check(
-                message.deliveries.tailMap(attempt, false).values().stream()
-                    .noneMatch(later -> later.toNanos() < call.fromNanos()),
-                "only the newest receipt returns a message (lesson 35)",
-                () -> id + " was delivered again and then returned by " + call));
+    message.acknowledged.forEach((attempt, call) ->
+        InvariantViolation.check(
+            message.deliveries.higherKey(attempt) == null
+                && message.acknowledged.size() == 1
+                && !message.returned.containsKey(attempt),
+            "an acknowledged message is not delivered again (lesson 35)",
+            () -> id + " was delivered again after " + call));
+    message.returned.forEach((attempt, call) ->
+        InvariantViolation.check(
+            message.deliveries.tailMap(attempt, false).values().stream()
+                .noneMatch(later -> later.toNanos() < call.fromNanos()),
+            "only the newest receipt returns a message (lesson 35)",
+            () -> id + " was delivered again and then returned by " + call));
   }
 
   private void checkStale(Call call) {

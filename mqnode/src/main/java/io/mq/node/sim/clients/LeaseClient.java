@@ -66,11 +66,10 @@ public final class LeaseClient extends SimClient {
 
     private Command.TopicCommand settle(boolean acknowledge, long nowNanos) {
       List<Receipt> receipts = new ArrayList<>();
-      held.removeIf(
-          one -> {
-            boolean now = one.acknowledge() == acknowledge && one.atNanos() <= nowNanos;
-            return now && receipts.add(one.receipt());
-          });
+      held.removeIf(one -> {
+        boolean now = one.acknowledge() == acknowledge && one.atNanos() <= nowNanos;
+        return now && receipts.add(one.receipt());
+      });
       return acknowledge
           ? new Command.Acknowledge(TOPIC, receipts)
           : new Command.Return(TOPIC, receipts);

@@ -211,10 +211,7 @@ public final class SimCluster extends World {
     return !members.isJoint()
         && nodes.stream()
             .filter(node -> members.isMember(node.id()) && !node.isUnusable())
-            .allMatch(
-                node ->
-                    node.isUp()
-                        && !node.isDamaged()
-                        && node.replica().appliedIndex().value() == last);
+            .allMatch(node ->
+                node.isUp() && !node.isDamaged() && node.replica().appliedIndex().value() == last);
   }
 }

@@ -90,9 +90,8 @@ final class DiskSwaps {
     }
     return isKnownToAll(victim)
         && sim.nodes.stream()
-            .allMatch(
-                other ->
-                    other == victim || sim.admissions.tellsApart(other.disk(), victim.id(), copy))
+            .allMatch(other ->
+                other == victim || sim.admissions.tellsApart(other.disk(), victim.id(), copy))
         && damage.mayHarm(victim)
         && swap(victim, copy.copy(), nanos);
   }
@@ -108,9 +107,8 @@ final class DiskSwaps {
   private boolean isKnownToAll(SimNode node) {
     return node.isUp()
         && sim.nodes.stream()
-            .allMatch(
-                other ->
-                    other == node || (other.isUp() && !other.isSwapped() && knows(other, node)));
+            .allMatch(other ->
+                other == node || (other.isUp() && !other.isSwapped() && knows(other, node)));
   }
 
   private boolean knows(SimNode node, SimNode peer) {

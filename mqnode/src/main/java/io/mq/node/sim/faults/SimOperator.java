@@ -124,10 +124,9 @@ final class SimOperator {
   static void changeMembers(SimNode node, MemberChange change, Consumer<String> told) {
     Replica replica = node.replica();
     node.process()
-        .event(
-            () ->
-                replica.changeMembers(
-                    change,
-                    outcome -> told.accept(outcome.describe(now -> "done: " + now.describe()))));
+        .event(() ->
+            replica.changeMembers(
+                change,
+                outcome -> told.accept(outcome.describe(now -> "done: " + now.describe()))));
   }
 }

@@ -88,13 +88,12 @@ public final class SimDisk implements Disk {
   public SimDisk copy() {
     SimDisk copy = blank();
     copy.wasHarmed = wasHarmed;
-    names.forEach(
-        (name, content) -> {
-          Content same = new Content();
-          same.write(0, List.of(content.visible()));
-          same.force();
-          copy.names.put(name, same);
-        });
+    names.forEach((name, content) -> {
+      Content same = new Content();
+      same.write(0, List.of(content.visible()));
+      same.force();
+      copy.names.put(name, same);
+    });
     copy.durableNames.putAll(copy.names);
     return copy;
   }
@@ -102,12 +101,11 @@ public final class SimDisk implements Disk {
   /** Returns the files with this prefix as the worst power loss would leave them. */
   SimDisk forcedPart(String prefix) {
     SimDisk part = blank();
-    durableNames.forEach(
-        (name, content) -> {
-          if (name.startsWith(prefix)) {
-            part.names.put(name, content.forcedPart());
-          }
-        });
+    durableNames.forEach((name, content) -> {
+      if (name.startsWith(prefix)) {
+        part.names.put(name, content.forcedPart());
+      }
+    });
     return part;
   }
 
@@ -411,18 +409,17 @@ public final class SimDisk implements Disk {
     void losePower(RandomGenerator random) {
       // Often everything or nothing survives, which are the interesting cases.
       int mode = random.nextInt(4);
-      unforced.forEach(
-          (sector, versions) -> {
-            int version =
-                switch (mode) {
-                  case 0 -> 0;
-                  case 1 -> versions.size();
-                  default -> random.nextInt(versions.size() + 1);
-                };
-            if (version < versions.size()) {
-              restore(sector, versions.get(version));
-            }
-          });
+      unforced.forEach((sector, versions) -> {
+        int version =
+            switch (mode) {
+              case 0 -> 0;
+              case 1 -> versions.size();
+              default -> random.nextInt(versions.size() + 1);
+            };
+        if (version < versions.size()) {
+          restore(sector, versions.get(version));
+        }
+      });
       abandoned.forEach(this::restore);
       unforced.clear();
       abandoned.clear();

@@ -250,11 +250,10 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
     }
     if (isFrozen()) {
       long cause = world.scheduler.cause();
-      frozenEvents.addLast(
-          () -> {
-            world.scheduler.cause(cause);
-            action.run();
-          });
+      frozenEvents.addLast(() -> {
+        world.scheduler.cause(cause);
+        action.run();
+      });
       return;
     }
     try {
@@ -276,22 +275,21 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
   /** Runs a command, after a wait for messages if {@code waitMillis} is positive. */
   public void execute(
       Command command, long waitMillis, BooleanSupplier isCancelled, Consumer<Answer> client) {
-    event(
-        () -> {
-          batchEndPlanned = true;
-          Command received = world.assembly.command(command);
-          if (waitMillis > 0) {
-            replica.execute(
-                received,
-                AnswerMemory.UNLIMITED,
-                waitMillis,
-                isCancelled,
-                world.assembly.waiting(waitMillis, client));
-          } else {
-            replica.execute(received, AnswerMemory.UNLIMITED, client);
-          }
-          world.scheduler.after(batchNanos, this::endBatch);
-        });
+    event(() -> {
+      batchEndPlanned = true;
+      Command received = world.assembly.command(command);
+      if (waitMillis > 0) {
+        replica.execute(
+            received,
+            AnswerMemory.UNLIMITED,
+            waitMillis,
+            isCancelled,
+            world.assembly.waiting(waitMillis, client));
+      } else {
+        replica.execute(received, AnswerMemory.UNLIMITED, client);
+      }
+      world.scheduler.after(batchNanos, this::endBatch);
+    });
   }
 
   private void endBatch() {
@@ -307,11 +305,10 @@ public final class SimProcess implements ReplicaEnvironment, Admission.Host, Rec
 
   void linkUp(SimProcess peer) {
     wasLinked = true;
-    event(
-        () -> {
-          replica.supports(peer.id, peer.newestFormat);
-          replica.linkUp(peer.id);
-        });
+    event(() -> {
+      replica.supports(peer.id, peer.newestFormat);
+      replica.linkUp(peer.id);
+    });
   }
 
   void linkDown(NodeId peer) {

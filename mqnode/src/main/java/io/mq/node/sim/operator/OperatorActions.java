@@ -127,12 +127,11 @@ final class OperatorActions {
           default -> new ServerFiles(ServerCluster.members(victim.id().number()), right.backup());
         };
     cluster.setUp(victim, wrong);
-    later(
-        () -> {
-          if (!cluster.isOrdered()) {
-            cluster.setUp(victim, right);
-          }
-        });
+    later(() -> {
+      if (!cluster.isOrdered()) {
+        cluster.setUp(victim, right);
+      }
+    });
     return true;
   }
 
@@ -186,10 +185,9 @@ final class OperatorActions {
     Volume copy = copies.get(victim.id());
     return copy != null
         && cluster.servers.stream()
-            .allMatch(
-                other ->
-                    other.equals(victim)
-                        || site.admissions.tellsApart(other.own.disk, victim.id(), copy.disk))
+            .allMatch(other ->
+                other.equals(victim)
+                    || site.admissions.tellsApart(other.own.disk, victim.id(), copy.disk))
         && mountFromThePast(victim, copy.copy());
   }
 
@@ -242,13 +240,12 @@ final class OperatorActions {
     }
     server.isAmbiguous |= cluster.isOrdered() && !server.own.hasJoined;
     server.mount(wrong);
-    later(
-        () -> {
-          if (!server.hasOwnDisk()) {
-            site.trace("op", () -> "mounts the disk of " + server.id());
-            mountOwn(server);
-          }
-        });
+    later(() -> {
+      if (!server.hasOwnDisk()) {
+        site.trace("op", () -> "mounts the disk of " + server.id());
+        mountOwn(server);
+      }
+    });
     return true;
   }
 

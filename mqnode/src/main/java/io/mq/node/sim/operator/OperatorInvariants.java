@@ -76,18 +76,16 @@ final class OperatorInvariants {
 
   /** Checks the messages of an offline backup, by their ids. */
   void backedUp(Map<Long, String> messages) {
-    acknowledged.forEach(
-        (id, message) ->
-            check(message.equals(messages.get(id)), WHOLE_BACKUP, () -> message + " is missing"));
+    acknowledged.forEach((id, message) ->
+        check(message.equals(messages.get(id)), WHOLE_BACKUP, () -> message + " is missing"));
   }
 
   /** Checks all that the queue held in the end, in its order. */
   void drained(List<String> messages) {
-    acknowledged.forEach(
-        (id, message) ->
-            check(
-                id <= messages.size() && messages.get((int) (id - 1)).equals(message),
-                NOTHING_LOST,
-                () -> message + " is missing"));
+    acknowledged.forEach((id, message) ->
+        check(
+            id <= messages.size() && messages.get((int) (id - 1)).equals(message),
+            NOTHING_LOST,
+            () -> message + " is missing"));
   }
 }

@@ -214,23 +214,21 @@ public final class OperatorRun {
         ? !members.stream().allMatch(Server::isWhole)
         : members.stream()
             .filter(Server::isWhole)
-            .allMatch(
-                it ->
-                    it.running()
-                        .filter(node -> node.data().peers().founding().id() == identity)
-                        .isPresent());
+            .allMatch(it ->
+                it.running()
+                    .filter(node -> node.data().peers().founding().id() == identity)
+                    .isPresent());
   }
 
   private boolean isFollowedByAllWhole(SimProcess leader) {
     return leader.core().configuration().members().stream()
         .map(cluster::server)
         .filter(Server::isWhole)
-        .allMatch(
-            member ->
-                member
-                    .running()
-                    .filter(it -> it.replica().appliedIndex().equals(leader.core().lastIndex()))
-                    .isPresent());
+        .allMatch(member ->
+            member
+                .running()
+                .filter(it -> it.replica().appliedIndex().equals(leader.core().lastIndex()))
+                .isPresent());
   }
 
   /** Reads all messages, checks them, and returns them as a backup. */

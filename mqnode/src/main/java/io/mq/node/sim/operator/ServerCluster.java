@@ -151,12 +151,11 @@ final class ServerCluster {
   /** Gives a vote to a learner that has joined. */
   void promote() {
     leader()
-        .ifPresent(
-            leader ->
-                leader.core().configuration().learners().stream()
-                    .filter(learner -> server(learner).isWhole())
-                    .findFirst()
-                    .ifPresent(it -> change(leader, new MemberChange.Promote(setOf(it)))));
+        .ifPresent(leader ->
+            leader.core().configuration().learners().stream()
+                .filter(learner -> server(learner).isWhole())
+                .findFirst()
+                .ifPresent(it -> change(leader, new MemberChange.Promote(setOf(it)))));
   }
 
   /** Removes a member, whose server keeps running. Returns false if that is not possible now. */

@@ -94,10 +94,9 @@ public final class FileDisk implements Disk, Closeable {
   }
 
   private static FileChannel openPrivately(Path file, OpenOption... options) throws IOException {
-    return withDescriptor(
-        () ->
-            FileChannel.open(
-                file, Set.of(options), PosixFilePermissions.asFileAttribute(PRIVATE_FILE)));
+    return withDescriptor(() ->
+        FileChannel.open(
+            file, Set.of(options), PosixFilePermissions.asFileAttribute(PRIVATE_FILE)));
   }
 
   private interface Opener<T> {

@@ -248,13 +248,12 @@ public final class SnapshotStore {
 
   /** Returns what must be on the disk of the newest snapshot. */
   synchronized Optional<StoredFile> storedFile() {
-    return newest.map(
-        file -> {
-          int headerBytes =
-              SnapshotFormat.encodeHeader(identity, file.point(), file.kept()).remaining();
-          long bytes = SnapshotFormat.fileBytes(headerBytes, file.payloadBytes());
-          return new StoredFile(file.name(), bytes, bytes);
-        });
+    return newest.map(file -> {
+      int headerBytes =
+          SnapshotFormat.encodeHeader(identity, file.point(), file.kept()).remaining();
+      long bytes = SnapshotFormat.fileBytes(headerBytes, file.payloadBytes());
+      return new StoredFile(file.name(), bytes, bytes);
+    });
   }
 
   /** Returns the newest format of queues that this node can read. */

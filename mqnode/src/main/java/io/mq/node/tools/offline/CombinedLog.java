@@ -94,16 +94,15 @@ public final class CombinedLog {
     Map<Term, Long> own = stored.computeIfAbsent(node.id().orElseThrow(), _ -> new TreeMap<>());
     Term term =
         node.remains()
-            .readLog(
-                (entry, previous) -> {
-                  own.merge(entry.term(), entry.index().value(), Math::max);
-                  candidates
-                      .computeIfAbsent(entry.index().value(), _ -> new TreeMap<>())
-                      .merge(
-                          entry.term(),
-                          new Found(entry, previous),
-                          (a, b) -> a.previous().isPresent() ? a : b);
-                });
+            .readLog((entry, previous) -> {
+              own.merge(entry.term(), entry.index().value(), Math::max);
+              candidates
+                  .computeIfAbsent(entry.index().value(), _ -> new TreeMap<>())
+                  .merge(
+                      entry.term(),
+                      new Found(entry, previous),
+                      (a, b) -> a.previous().isPresent() ? a : b);
+            });
     highestTerm = term.isAfter(highestTerm) ? term : highestTerm;
     Optional<SnapshotFile> file = node.remains().newestSnapshot();
     if (file.isPresent() && file.get().point().index().isAfter(start().index())) {

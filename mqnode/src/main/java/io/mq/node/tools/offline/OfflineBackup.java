@@ -65,11 +65,10 @@ public final class OfflineBackup {
   /** Returns why the backup may lack acknowledged messages. Complete after {@link #writeTo}. */
   List<String> doubts() {
     List<String> all = new ArrayList<>(doubts);
-    lost.forEach(
-        (topic, ids) ->
-            all.add(
-                "no directory has %d of the messages of topic %s, with ids from %d to %d; they are left out"
-                    .formatted(ids.getCount(), Json.write(topic), ids.getMin(), ids.getMax())));
+    lost.forEach((topic, ids) ->
+        all.add(
+            "no directory has %d of the messages of topic %s, with ids from %d to %d; they are left out"
+                .formatted(ids.getCount(), Json.write(topic), ids.getMin(), ids.getMax())));
     return all;
   }
 

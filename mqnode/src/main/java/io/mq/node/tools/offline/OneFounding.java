@@ -46,14 +46,13 @@ public class OneFounding {
     static History of(StoppedNode node) throws IOException {
       Map<Position, Digest> entries = new HashMap<>();
       node.remains()
-          .readLog(
-              (entry, _) ->
-                  entries.put(
-                      new Position(entry.index().value(), entry.term()),
-                      new Digest(
-                          entry.checksum(),
-                          entry.kind() == Entry.Kind.COMMAND
-                              && CommandCodec.newFormat(entry.payload()) == 0)));
+          .readLog((entry, _) ->
+              entries.put(
+                  new Position(entry.index().value(), entry.term()),
+                  new Digest(
+                      entry.checksum(),
+                      entry.kind() == Entry.Kind.COMMAND
+                          && CommandCodec.newFormat(entry.payload()) == 0)));
       boolean hasSnapshot =
           node.remains()
               .newestSnapshot()
@@ -82,11 +81,10 @@ public class OneFounding {
       return other
           .node
           .storage()
-          .flatMap(
-              storage ->
-                  id().equals(other.id())
-                      ? node.storage().map(own -> own.id() == storage.id())
-                      : node.peers().recognizes(other.id(), storage));
+          .flatMap(storage ->
+              id().equals(other.id())
+                  ? node.storage().map(own -> own.id() == storage.id())
+                  : node.peers().recognizes(other.id(), storage));
     }
   }
 

@@ -43,10 +43,8 @@ class SnapshotCodecTest {
   void every_message_comes_back_as_it_was() throws UnreadableException {
     List<Entry> entries =
         Stream.of(8, 9)
-            .map(
-                index ->
-                    Entry.of(
-                        new LogIndex(index), TERM, Entry.Kind.COMMAND, 1, ByteBuffer.allocate(3)))
+            .map(index ->
+                Entry.of(new LogIndex(index), TERM, Entry.Kind.COMMAND, 1, ByteBuffer.allocate(3)))
             .toList();
     List<SnapshotMessage> messages =
         List.of(

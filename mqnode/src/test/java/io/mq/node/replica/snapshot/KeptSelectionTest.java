@@ -280,14 +280,13 @@ class KeptSelectionTest {
     try (KeptEntries.View kept = store.kept().view()) {
       state
           .freeze()
-          .forEachBody(
-              (entry, position, size) -> {
-                BodyRef body = new BodyRef(entry, position, size);
-                StoredMessage stored = SnapshotFiles.readMessages(kept, List.of(body)).getFirst();
-                byte[] bytes = stored.message().body().bytes();
-                assertEquals((byte) entry, bytes[0]);
-                assertEquals(size, bytes.length);
-              });
+          .forEachBody((entry, position, size) -> {
+            BodyRef body = new BodyRef(entry, position, size);
+            StoredMessage stored = SnapshotFiles.readMessages(kept, List.of(body)).getFirst();
+            byte[] bytes = stored.message().body().bytes();
+            assertEquals((byte) entry, bytes[0]);
+            assertEquals(size, bytes.length);
+          });
     }
   }
 }

@@ -137,13 +137,12 @@ public final class FakeReplica implements PlainReplicaPort {
     }
     QueueState state = new QueueState();
     List<List<Message>> log = new ArrayList<>();
-    topics.forEach(
-        (topic, messages) -> {
-          log.add(List.of());
-          state.apply(new Command.CreateTopic(topic), log.size(), 0);
-          log.add(List.copyOf(messages));
-          state.apply(new Command.Put(topic, log.getLast()), log.size(), 0);
-        });
+    topics.forEach((topic, messages) -> {
+      log.add(List.of());
+      state.apply(new Command.CreateTopic(topic), log.size(), 0);
+      log.add(List.copyOf(messages));
+      state.apply(new Command.Put(topic, log.getLast()), log.size(), 0);
+    });
     return CompletableFuture.completedFuture(
         new AdminOutcome.Done<>(
             new Backup(

@@ -70,11 +70,10 @@ final class HandoverTest {
     node.api
         .server()
         .selector()
-        .execute(
-            () -> {
-              hangs.complete(null);
-              resumes.join();
-            });
+        .execute(() -> {
+          hangs.complete(null);
+          resumes.join();
+        });
     hangs.join();
     try (Socket client = connect()) {
       client.getOutputStream().write(bytes(request));

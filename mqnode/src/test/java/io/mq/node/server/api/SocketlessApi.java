@@ -85,10 +85,9 @@ public final class SocketlessApi {
               "sequence",
               Headers.CONFIRMED,
               "confirmed")
-          .forEach(
-              (header, name) ->
-                  Optional.ofNullable(request.headers().get(header))
-                      .ifPresent(value -> fields.put(name, Long.valueOf(value))));
+          .forEach((header, name) ->
+              Optional.ofNullable(request.headers().get(header))
+                  .ifPresent(value -> fields.put(name, Long.valueOf(value))));
       var json = Json.parse(Json.write(fields));
       // Only a request of its own can follow another.
       fields.remove(Pipelining.AFTER);
@@ -111,21 +110,18 @@ public final class SocketlessApi {
                 ? failure(ErrorCode.RECEIPT_STALE)
                 : success(Json.write(Responses.fields(checked)));
         case Result.TopicInfo topic ->
-            written(
-                out ->
-                    Responses.writeTopic(
-                        out,
-                        topic,
-                        OptionalLong.of(
-                            ReplicaSettings.retryRoom(
-                                maxQueueBytes, queue.queues().memoryBytes()))));
+            written(out ->
+                Responses.writeTopic(
+                    out,
+                    topic,
+                    OptionalLong.of(
+                        ReplicaSettings.retryRoom(maxQueueBytes, queue.queues().memoryBytes()))));
         case Result.Messages messages ->
-            written(
-                out -> {
-                  out.writeStartObject();
-                  Responses.writeMessages(out, messages, true);
-                  out.writeEndObject();
-                });
+            written(out -> {
+              out.writeStartObject();
+              Responses.writeMessages(out, messages, true);
+              out.writeEndObject();
+            });
         case Result _ -> success("");
       };
     } catch (ApiException e) {

@@ -96,12 +96,11 @@ final class SubscribersSimulationTest {
   void a_subscriber_that_extends_its_leases_never_has_more_than_max() {
     List<Delivered> working = new ArrayList<>();
     Subscriber subscriber =
-        new Subscriber(
-            message -> {
-              working.add(message);
-              assertTrue(working.size() <= max, working.size() + " messages at once");
-              work(message, random.nextInt(1, 6), () -> working.remove(message));
-            });
+        new Subscriber(message -> {
+          working.add(message);
+          assertTrue(working.size() <= max, working.size() + " messages at once");
+          work(message, random.nextInt(1, 6), () -> working.remove(message));
+        });
     putMany(3 * max, "long");
 
     pass(60 * lease);
@@ -115,12 +114,11 @@ final class SubscribersSimulationTest {
   void a_stream_does_not_end_while_it_counts_an_extended_lease() {
     max++;
     var _ =
-        new Subscriber(
-            message -> {
-              if (message.body().text().equals("long")) {
-                settle(new Command.Extend("t", List.of(message.receipt()), 10 * lease));
-              }
-            });
+        new Subscriber(message -> {
+          if (message.body().text().equals("long")) {
+            settle(new Command.Extend("t", List.of(message.receipt()), 10 * lease));
+          }
+        });
     put("long");
     put("bad");
 
@@ -133,11 +131,10 @@ final class SubscribersSimulationTest {
   @RepeatedTest(SEEDS)
   void a_failed_message_that_is_put_aside_frees_its_place() {
     Subscriber subscriber =
-        new Subscriber(
-            message ->
-                settle(
-                    new Command.Extend(
-                        "t", List.of(message.receipt()), 10 * lease, Command.Handling.FAILED)));
+        new Subscriber(message ->
+            settle(
+                new Command.Extend(
+                    "t", List.of(message.receipt()), 10 * lease, Command.Handling.FAILED)));
     putMany(max + 1, "bad");
 
     pass(2 * PROMPTLY);

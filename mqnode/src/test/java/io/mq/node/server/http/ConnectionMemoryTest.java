@@ -127,11 +127,10 @@ final class ConnectionMemoryTest {
   void when_memory_runs_low_a_slow_sender_is_closed() throws IOException {
     send(NOW + MANY_HEADERS);
     waitFor("the headers")
-        .until(
-            () ->
-                connections
-                    .endPoints()
-                    .anyMatch(end -> end.heapBytes() > HEADERS_BYTES && end.wastesMemory()));
+        .until(() ->
+            connections
+                .endPoints()
+                .anyMatch(end -> end.heapBytes() > HEADERS_BYTES && end.wastesMemory()));
 
     takeMemoryUpTo(0.91);
 

@@ -35,9 +35,8 @@ final class CrossSiteGuardTest {
                     0,
                     Route.Admission.COUNTED,
                     new Route.Serving.WebSocket(1024, Duration.ofMinutes(1), _ -> {}),
-                    Route.Handler.blocking(
-                        request ->
-                            HttpResponse.empty(request.header("Upgrade") == null ? 200 : 101)),
+                    Route.Handler.blocking(request ->
+                        HttpResponse.empty(request.header("Upgrade") == null ? 200 : 101)),
                     Access.ALL_RIGHTS)),
             Limits.ofPeerPort(),
             line -> {});

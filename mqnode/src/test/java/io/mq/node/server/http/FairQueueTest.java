@@ -22,11 +22,10 @@ final class FairQueueTest {
     var _ =
         ticket
             .admitted()
-            .thenRun(
-                () -> {
-                  served.add(client + " " + kind);
-                  holders.add(ticket);
-                });
+            .thenRun(() -> {
+              served.add(client + " " + kind);
+              holders.add(ticket);
+            });
     return ticket;
   }
 

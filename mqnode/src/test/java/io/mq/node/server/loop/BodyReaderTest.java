@@ -74,11 +74,10 @@ class BodyReaderTest {
       reading.join();
 
       FutureTask<Void> closing =
-          new FutureTask<>(
-              () -> {
-                reader.close();
-                return null;
-              });
+          new FutureTask<>(() -> {
+            reader.close();
+            return null;
+          });
       Thread closer = Thread.ofPlatform().start(closing);
       waitFor("close waits").until(() -> closer.getState() == Thread.State.TIMED_WAITING);
       goOn.complete(null);

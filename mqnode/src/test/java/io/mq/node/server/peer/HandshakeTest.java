@@ -73,13 +73,10 @@ final class HandshakeTest {
     Hello withOthers = with(hello, Handshake.OTHER_PROOFS, "00 11");
 
     assertEquals(Optional.empty(), n2.refuse(withOthers, LOOPBACK));
-    forged.forEach(
-        (header, value) ->
-            assertTrue(
-                n2.refuse(with(withOthers, header, value), LOOPBACK)
-                    .orElseThrow()
-                    .unauthenticated(),
-                header));
+    forged.forEach((header, value) ->
+        assertTrue(
+            n2.refuse(with(withOthers, header, value), LOOPBACK).orElseThrow().unauthenticated(),
+            header));
     assertTrue(
         n2.refuse(with(hello, Handshake.PROOF, null), LOOPBACK).orElseThrow().unauthenticated());
   }

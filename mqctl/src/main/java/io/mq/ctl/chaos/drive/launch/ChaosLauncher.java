@@ -205,10 +205,9 @@ public record ChaosLauncher(Clusters clusters, Supplier<Cluster> selected) {
     List<Container> containers = file.description().get(Fields.CONTAINERS);
     boolean areNamed =
         victims.stream()
-            .allMatch(
-                word ->
-                    word.matches("n[0-9]+")
-                        || containers.stream().anyMatch(each -> each.names().contains(word)));
+            .allMatch(word ->
+                word.matches("n[0-9]+")
+                    || containers.stream().anyMatch(each -> each.names().contains(word)));
     return victims.isEmpty() || !areNamed
         ? file
         : withDataOnlyOf(

@@ -166,11 +166,10 @@ public final class Choices {
     converge
         .or(() -> program().flatMap(other -> other.description().find(Fields.CONVERGE)))
         // The idle time is the default, but not if it comes from the limit for coming back.
-        .or(
-            () ->
-                limitMillis
-                    .filter(_ -> tests.isEmpty())
-                    .map(_ -> Durations.format(PATIENCE.idleMillis())))
+        .or(() ->
+            limitMillis
+                .filter(_ -> tests.isEmpty())
+                .map(_ -> Durations.format(PATIENCE.idleMillis())))
         .ifPresent(time -> all.add(new WorkloadPlan.Option(WorkloadPlan.CONVERGE, time)));
     limitMillis.ifPresent(
         limit -> all.add(WorkloadPlan.Option.time(TestsWorkload.BACK_WITHIN, limit)));

@@ -106,12 +106,11 @@ final class ClusterTests implements TestHost, AutoCloseable {
       return taps.map(each -> each.traffic(client, sinceMillis)).orElse(Traffic.UNKNOWN);
     }
     return contacts(sinceMillis)
-        .map(
-            report ->
-                new Traffic(
-                    report.contacts(),
-                    report.isComplete() ? Traffic.View.EXACT : Traffic.View.CUT_OFF,
-                    report.usesOlder()))
+        .map(report ->
+            new Traffic(
+                report.contacts(),
+                report.isComplete() ? Traffic.View.EXACT : Traffic.View.CUT_OFF,
+                report.usesOlder()))
         .orElse(Traffic.UNKNOWN);
   }
 
@@ -122,12 +121,11 @@ final class ClusterTests implements TestHost, AutoCloseable {
         ? SupervisorClient.repeat(state, node, request)
         : taps.stream()
             .flatMap(ClientTaps::logs)
-            .map(
-                log ->
-                    log.requests.repeat(
-                        NodeId.parse(node).orElseThrow(),
-                        request,
-                        (id, port) -> new InetSocketAddress(state.node(id).host(), port)))
+            .map(log ->
+                log.requests.repeat(
+                    NodeId.parse(node).orElseThrow(),
+                    request,
+                    (id, port) -> new InetSocketAddress(state.node(id).host(), port)))
             .filter(it -> !it.equals(KeptRequests.Reply.NONE))
             .findFirst()
             .orElse(KeptRequests.Reply.NONE);
@@ -149,9 +147,8 @@ final class ClusterTests implements TestHost, AutoCloseable {
     ClusterState state = cluster.state();
     return Sockets.tree(pid)
         .flatMap(Sockets::remotePorts)
-        .anyMatch(
-            port ->
-                state.nodes().stream().anyMatch(node -> ThisMachine.mayListen(state, node, port)));
+        .anyMatch(port ->
+            state.nodes().stream().anyMatch(node -> ThisMachine.mayListen(state, node, port)));
   }
 
   @Override

@@ -92,10 +92,9 @@ final class UsedVariables {
     Predicate<String> isFound = regex -> Pattern.compile(regex).matcher(all).find();
     return variables.stream()
         .filter(name -> isFound.test("(?<![$\\\\])\\$(%1$s\\b|\\{%1$s(}|:?\\?))".formatted(name)))
-        .filter(
-            name ->
-                !isFound.test(
-                    "\\b%1$s=(?!\"?\\$\\{?%1$s\\b)|\\b(for|read( -r)?) %1$s\\b".formatted(name)))
+        .filter(name ->
+            !isFound.test(
+                "\\b%1$s=(?!\"?\\$\\{?%1$s\\b)|\\b(for|read( -r)?) %1$s\\b".formatted(name)))
         .toList();
   }
 

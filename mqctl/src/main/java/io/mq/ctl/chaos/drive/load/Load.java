@@ -135,9 +135,8 @@ public final class Load implements AutoCloseable {
     system
         .connectReader()
         .map(reader -> record("r1", reader, false, new Counts(plan.timeoutMillis())))
-        .ifPresent(
-            reader ->
-                threads.execute(() -> Threads.untilInterrupted(() -> lookRepeatedly(reader))));
+        .ifPresent(reader ->
+            threads.execute(() -> Threads.untilInterrupted(() -> lookRepeatedly(reader))));
   }
 
   private void lookRepeatedly(RecordedClient reader) throws InterruptedException {
@@ -186,13 +185,12 @@ public final class Load implements AutoCloseable {
     AtomicBoolean stopped = new AtomicBoolean();
     for (int i = 0; i < number; i++) {
       Worker worker = idleWorkers.isEmpty() ? extraWorker() : idleWorkers.removeFirst();
-      threads.execute(
-          () -> {
-            worker.work(() -> !stopping && !stopped.get(), false);
-            synchronized (this) {
-              idleWorkers.addLast(worker);
-            }
-          });
+      threads.execute(() -> {
+        worker.work(() -> !stopping && !stopped.get(), false);
+        synchronized (this) {
+          idleWorkers.addLast(worker);
+        }
+      });
     }
     return () -> stopped.set(true);
   }

@@ -233,11 +233,10 @@ public final class Nemesis {
    */
   private boolean hasLostNode() {
     return exits.down().stream()
-        .anyMatch(
-            node ->
-                results.stream()
-                    .filter(fault -> fault.has(Impact.DROPS_UNSYNCED, Impact.DAMAGES))
-                    .noneMatch(fault -> fault.victims().contains(node.toString())));
+        .anyMatch(node ->
+            results.stream()
+                .filter(fault -> fault.has(Impact.DROPS_UNSYNCED, Impact.DAMAGES))
+                .noneMatch(fault -> fault.victims().contains(node.toString())));
   }
 
   /** Clears all active faults. */
@@ -272,14 +271,11 @@ public final class Nemesis {
 
   private void clearExpired() {
     List<Active> expired = new ArrayList<>(active);
-    expired.removeIf(
-        each ->
-            clock.millis() < each.endMillis()
-                && (each.isRetry()
-                    || (!each.item().isCalledOff
-                        && each.aimed()
-                            .filter(it -> it.hasRunItsCourse(clock.millis()))
-                            .isEmpty())));
+    expired.removeIf(each ->
+        clock.millis() < each.endMillis()
+            && (each.isRetry()
+                || (!each.item().isCalledOff
+                    && each.aimed().filter(it -> it.hasRunItsCourse(clock.millis())).isEmpty())));
     expired.sort(QUORUM_LAST);
     for (Active each : expired) {
       if (each.aimed().isPresent()) {

@@ -163,11 +163,10 @@ final class RandomStorm {
             () ->
                 steps
                     .status(free())
-                    .filter(
-                        it ->
-                            it.term() > steps.term()
-                                || it.isCandidate()
-                                || (it.term() == 0 && it.claimsToLead()))
+                    .filter(it ->
+                        it.term() > steps.term()
+                            || it.isCandidate()
+                            || (it.term() == 0 && it.claimsToLead()))
                     .map(NodeStatus::id))
         .map(it -> new Occasion(it, "just after " + it + " entered an election"))
         .orElse(new Occasion(leader, "while no election was seen"));

@@ -113,19 +113,17 @@ public final class Replicas {
       goal = status.leader().orElseThrow().applied();
     }
     return status.nodes().stream()
-        .filter(
-            it ->
-                keptUp.contains(it.id())
-                    && it.applied() >= 0
-                    && it.applied() < goal
-                    && rises.getOrDefault(it.id(), 0) < ENOUGH_RISES)
+        .filter(it ->
+            keptUp.contains(it.id())
+                && it.applied() >= 0
+                && it.applied() < goal
+                && rises.getOrDefault(it.id(), 0) < ENOUGH_RISES)
         .findFirst()
-        .map(
-            it ->
-                Obstacle.ofNode(
-                    it.id(),
-                    "does not catch up: it has applied %d, and the leader %d"
-                        .formatted(
-                            it.applied(), status.leader().map(NodeStatus::applied).orElse(goal))));
+        .map(it ->
+            Obstacle.ofNode(
+                it.id(),
+                "does not catch up: it has applied %d, and the leader %d"
+                    .formatted(
+                        it.applied(), status.leader().map(NodeStatus::applied).orElse(goal))));
   }
 }

@@ -295,10 +295,9 @@ final class StormSteps {
                   && all.stream().filter(NodeStatus::claimsToLead).count() == 1
                   && sees(all.stream())
                   && all.stream()
-                      .allMatch(
-                          it ->
-                              it.state().isPresent()
-                                  && (!wantsOneTerm || it.term() == 0 || it.term() == term()));
+                      .allMatch(it ->
+                          it.state().isPresent()
+                              && (!wantsOneTerm || it.term() == 0 || it.term() == term()));
             }));
     return leader.orElseThrow().id();
   }

@@ -293,11 +293,10 @@ public final class ChaosRun {
       injectFaults();
     } finally {
       run.log().accept("clearing all faults");
-      Threads.finish(
-          () -> {
-            nemesis.clearAll();
-            Healing.heal(system, exits);
-          });
+      Threads.finish(() -> {
+        nemesis.clearAll();
+        Healing.heal(system, exits);
+      });
     }
     long healedNanos = clock.nanos();
     if (!isDecided() && system.ownFailure().isEmpty()) {

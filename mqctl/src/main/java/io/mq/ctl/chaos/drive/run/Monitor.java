@@ -94,14 +94,13 @@ final class Monitor implements AutoCloseable {
     for (NodeStatus node : status.nodes()) {
       Map<String, Object> event = stateEvent(nanos, node, node.condition().word());
       node.state()
-          .ifPresent(
-              state -> {
-                event.put("role", state.role());
-                event.put("term", state.term());
-                event.put("commit", state.commitIndex());
-                event.put("applied", state.appliedIndex());
-                event.put("hash", state.hash());
-              });
+          .ifPresent(state -> {
+            event.put("role", state.role());
+            event.put("term", state.term());
+            event.put("commit", state.commitIndex());
+            event.put("applied", state.appliedIndex());
+            event.put("hash", state.hash());
+          });
       write(event);
     }
     for (NodeStatus node : status.nodes()) {

@@ -101,11 +101,10 @@ public record RunSpec(
       command.append(" --sessions ").append(workload.sessions().name().toLowerCase(Locale.ROOT));
     }
     command.append(" --schedule ").append(Escape.shell(schedule));
-    tests.ifPresent(
-        plan -> {
-          command.append(plan.template().map(dir -> " --tests " + Escape.shell(dir)).orElse(" --"));
-          command.append(words(plan.command()));
-        });
+    tests.ifPresent(plan -> {
+      command.append(plan.template().map(dir -> " --tests " + Escape.shell(dir)).orElse(" --"));
+      command.append(words(plan.command()));
+    });
     return command.toString();
   }
 

@@ -84,10 +84,8 @@ record Nodes(Cluster cluster) {
       fields.put("host", LOOPBACK);
       Optional.ofNullable(published.get(Integer.toString(node.port())))
           .or(() -> published.values().stream().findFirst())
-          .ifPresent(
-              port ->
-                  fields.putAll(
-                      Json.object("port", port, "url", "http://" + LOOPBACK + ":" + port)));
+          .ifPresent(port ->
+              fields.putAll(Json.object("port", port, "url", "http://" + LOOPBACK + ":" + port)));
     } else {
       fields.putAll(Json.object("host", node.host(), "port", node.port(), "url", node.clientUrl()));
     }

@@ -81,9 +81,8 @@ final class RemoteClients implements Connector {
       number = lastConnection.incrementAndGet();
       Optional<String> problem =
           test.ask(message("connect", "node", description), CONNECT_MILLIS)
-              .map(
-                  answer ->
-                      Optional.ofNullable(answer.text("refused", answer.text("unknown", null))))
+              .map(answer ->
+                  Optional.ofNullable(answer.text("refused", answer.text("unknown", null))))
               .orElse(Optional.of(noAnswer(CONNECT_MILLIS)));
       problem.ifPresent(_ -> close());
       return problem;

@@ -123,11 +123,10 @@ public final class TestSession {
   public void serve(InputStream in) throws IOException, InterruptedException {
     // A thread that reads cannot be interrupted.
     FutureTask<Void> reading =
-        new FutureTask<>(
-            () -> {
-              test.read(in, this::accept);
-              return null;
-            });
+        new FutureTask<>(() -> {
+          test.read(in, this::accept);
+          return null;
+        });
     Thread.ofPlatform().daemon().name("test input").start(reading);
     try {
       reading.get();

@@ -58,12 +58,11 @@ public interface Recovered {
    */
   private boolean keepsNewerWork(GivenUp run, HttpAnswers newer) {
     return run.polls().stream()
-        .allMatch(
-            poll ->
-                run.http()
-                    .counterpart(poll, newer)
-                    .filter(done -> !done.reply().equals(poll.reply()) && isSame(done))
-                    .isPresent());
+        .allMatch(poll ->
+            run.http()
+                .counterpart(poll, newer)
+                .filter(done -> !done.reply().equals(poll.reply()) && isSame(done))
+                .isPresent());
   }
 
   /** An error in the place of an answer says nothing about the work, so it asks again. */

@@ -134,9 +134,8 @@ public final class Reports {
 
   private static List<TestCase> read(SortedSet<Path> files, long startMillis) {
     return files.stream()
-        .map(
-            file ->
-                file.toString().endsWith(".xml") ? JunitReport.read(file, startMillis) : tap(file))
+        .map(file ->
+            file.toString().endsWith(".xml") ? JunitReport.read(file, startMillis) : tap(file))
         .flatMap(List::stream)
         .toList();
   }

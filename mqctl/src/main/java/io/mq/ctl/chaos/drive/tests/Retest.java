@@ -88,9 +88,8 @@ public record Retest(TestPlan plan, Map<String, String> options, TestHost host, 
 
   private TestRunner runner(OptionalLong usualMillis, TestRecorder recorder) {
     Map<String, String> hurried = new HashMap<>(options);
-    usualMillis.ifPresent(
-        millis ->
-            hurried.put(TestPlan.TIMEOUT, Durations.format(PATIENCE_MILLIS + SLOWDOWN * millis)));
+    usualMillis.ifPresent(millis ->
+        hurried.put(TestPlan.TIMEOUT, Durations.format(PATIENCE_MILLIS + SLOWDOWN * millis)));
     return new TestRunner(plan, hurried, host, recorder, seed);
   }
 }

@@ -120,11 +120,10 @@ final class SdkFiles {
   private void forgetClosed() {
     for (Path file : List.copyOf(inUse.keySet())) {
       FileLease.take(file)
-          .ifPresent(
-              unused -> {
-                unused.close();
-                inUse.remove(file).poll(true);
-              });
+          .ifPresent(unused -> {
+            unused.close();
+            inUse.remove(file).poll(true);
+          });
     }
   }
 }

@@ -70,13 +70,12 @@ public final class TapReport {
         own.status() == Status.FAILED_CHECK || !own.message().matches("(?i)|.*\\bsubtests?\\b.*");
     boolean counts = subtests.isEmpty() || (own.hasFailed() && (!hasFailedSubtest || hasOwnReason));
     // What is not expected to work yet may fail in its parts, too.
-    subtests.replaceAll(
-        each ->
-            new Nested(
-                depth,
-                isTodo && each.test().hasFailed()
-                    ? TestCase.of(each.test().name(), Status.SKIPPED)
-                    : each.test()));
+    subtests.replaceAll(each ->
+        new Nested(
+            depth,
+            isTodo && each.test().hasFailed()
+                ? TestCase.of(each.test().name(), Status.SKIPPED)
+                : each.test()));
     if (counts) {
       cases.add(new Nested(depth, own));
     }

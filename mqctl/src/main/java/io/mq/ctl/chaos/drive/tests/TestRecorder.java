@@ -191,11 +191,10 @@ final class TestRecorder {
   /** Returns true if a command has ended by itself at least once. */
   synchronized boolean hasEnded(String name) {
     return alike.keySet().stream()
-        .anyMatch(
-            key ->
-                key.getFirst().equals(name)
-                    && !key.contains(TestEnd.CANCELLED)
-                    && !key.contains(TestEnd.HUNG));
+        .anyMatch(key ->
+            key.getFirst().equals(name)
+                && !key.contains(TestEnd.CANCELLED)
+                && !key.contains(TestEnd.HUNG));
   }
 
   synchronized boolean hasFailedAssertion() {

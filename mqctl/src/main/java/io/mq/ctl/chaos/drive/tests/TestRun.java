@@ -237,31 +237,30 @@ public final class TestRun implements AutoCloseable {
 
   private void startClient(int number, List<Command> commands) {
     Random random = new Random(seed * 1_000_003 + number);
-    threads.execute(
-        () -> {
-          try {
-            long passingMillis = clock.millis();
-            while (!isOver()) {
-              long beganNanos = clock.nanos();
-              long beganMillis = clock.millis();
-              runInTurn("c" + number, commands.get(random.nextInt(commands.size())));
-              passingMillis = hasPassedSince(beganNanos) ? clock.millis() : passingMillis;
-              long pauseMillis = pauseMillis(passingMillis);
-              // In a long outage, that pause also follows a run which has taken longer itself.
-              boolean isLong = pauseMillis >= LONG_PAUSE_MILLIS;
-              sleepUntil(
-                  isLong
-                      ? clock.millis() + pauseMillis
-                      : beganMillis + MIN_INTERVAL_MILLIS + pauseMillis,
-                  this::isOver);
-            }
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          } catch (RuntimeException e) {
-            recorder.doubt("the tests could not go on: " + e.getMessage());
-            isDecided = true;
-          }
-        });
+    threads.execute(() -> {
+      try {
+        long passingMillis = clock.millis();
+        while (!isOver()) {
+          long beganNanos = clock.nanos();
+          long beganMillis = clock.millis();
+          runInTurn("c" + number, commands.get(random.nextInt(commands.size())));
+          passingMillis = hasPassedSince(beganNanos) ? clock.millis() : passingMillis;
+          long pauseMillis = pauseMillis(passingMillis);
+          // In a long outage, that pause also follows a run which has taken longer itself.
+          boolean isLong = pauseMillis >= LONG_PAUSE_MILLIS;
+          sleepUntil(
+              isLong
+                  ? clock.millis() + pauseMillis
+                  : beganMillis + MIN_INTERVAL_MILLIS + pauseMillis,
+              this::isOver);
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      } catch (RuntimeException e) {
+        recorder.doubt("the tests could not go on: " + e.getMessage());
+        isDecided = true;
+      }
+    });
   }
 
   private void sleepUntil(long millis, BooleanSupplier isPointless) throws InterruptedException {
@@ -424,10 +423,8 @@ public final class TestRun implements AutoCloseable {
     Stream.concat(template.drivers().stream(), template.anytime().stream())
         .map(Command::name)
         .filter(name -> !recorder.hasEnded(name))
-        .forEach(
-            name ->
-                recorder.skip(
-                    name + (recorder.hasBegun(name) ? " (never ended)" : " (never ran)")));
+        .forEach(name ->
+            recorder.skip(name + (recorder.hasBegun(name) ? " (never ended)" : " (never ran)")));
     if (runner.hasUnclaimedFailure()) {
       recorder.doubt(
           "a report has a failed case, but all commands that ran side by side exited with 0; let"

@@ -87,14 +87,11 @@ public final class LogTimes implements AutoCloseable {
   public synchronized void save(RunFolder folder, Map<NodeId, Long> starts) throws IOException {
     poll();
     StringBuilder text = new StringBuilder();
-    starts.forEach(
-        (node, start) ->
-            marks.getOrDefault(node, List.of()).stream()
-                .filter(mark -> mark.size() > start)
-                .forEach(
-                    mark ->
-                        text.append(
-                            node + "\t" + (mark.size() - start) + "\t" + mark.nanos() + "\n")));
+    starts.forEach((node, start) ->
+        marks.getOrDefault(node, List.of()).stream()
+            .filter(mark -> mark.size() > start)
+            .forEach(mark ->
+                text.append(node + "\t" + (mark.size() - start) + "\t" + mark.nanos() + "\n")));
     Files.writeString(folder.logTimes(), text);
   }
 

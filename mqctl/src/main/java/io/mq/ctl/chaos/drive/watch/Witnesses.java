@@ -51,15 +51,14 @@ public final class Witnesses {
     Set<NodeId> absent = system.absent();
     return system.status().nodes().stream()
         .filter(node -> node.condition() != Condition.UP)
-        .map(
-            node ->
-                new MissingNode(
-                    clock.nanos(),
-                    node.id().toString(),
-                    node.condition() == Condition.DOWN,
-                    node.condition() == Condition.UNREACHABLE,
-                    absent.contains(node.id()),
-                    node.condition() == Condition.DOWN ? system.lastOutput(node.id()) : ""))
+        .map(node ->
+            new MissingNode(
+                clock.nanos(),
+                node.id().toString(),
+                node.condition() == Condition.DOWN,
+                node.condition() == Condition.UNREACHABLE,
+                absent.contains(node.id()),
+                node.condition() == Condition.DOWN ? system.lastOutput(node.id()) : ""))
         .toList();
   }
 
@@ -107,15 +106,14 @@ public final class Witnesses {
             .clock(node)
             .map(record -> record.since(startMillis))
             .filter(record -> !record.moves().isEmpty())
-            .map(
-                record ->
-                    new MovedClock(
-                        clock.nanos(),
-                        node.toString(),
-                        record.moves().size(),
-                        (int) record.moves().stream().filter(ClockRecord.Move::wasRead).count(),
-                        TimeUnit.MILLISECONDS.toNanos(record.peakMillis() - startMillis),
-                        record.doubts()))
+            .map(record ->
+                new MovedClock(
+                    clock.nanos(),
+                    node.toString(),
+                    record.moves().size(),
+                    (int) record.moves().stream().filter(ClockRecord.Move::wasRead).count(),
+                    TimeUnit.MILLISECONDS.toNanos(record.peakMillis() - startMillis),
+                    record.doubts()))
             .ifPresent(log::add);
       }
     } catch (ClusterException e) {
@@ -129,14 +127,13 @@ public final class Witnesses {
     system
         .machines()
         .flatMap(Machines::conversations)
-        .ifPresent(
-            all ->
-                log.add(
-                    new Course.Talks(
-                        clock.nanos(),
-                        talks(all, it -> it.openedMillis() > 0),
-                        talks(all, it -> it.dataMillis() >= startMillis),
-                        talks(all, Conversation::asksInHttp))));
+        .ifPresent(all ->
+            log.add(
+                new Course.Talks(
+                    clock.nanos(),
+                    talks(all, it -> it.openedMillis() > 0),
+                    talks(all, it -> it.dataMillis() >= startMillis),
+                    talks(all, Conversation::asksInHttp))));
   }
 
   private static List<Course.Talk> talks(List<Conversation> all, Predicate<Conversation> test) {

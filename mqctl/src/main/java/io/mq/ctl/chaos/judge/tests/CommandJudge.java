@@ -94,11 +94,10 @@ public final class CommandJudge {
       cases.stream().filter(TestCase::passedLater).forEach(it -> flaky.add(kind(it)));
     }
     return cases.stream()
-        .map(
-            it ->
-                it.passedLater() && flaky.contains(kind(it))
-                    ? TestCase.of(it.name(), TestCase.Status.PASSED)
-                    : it)
+        .map(it ->
+            it.passedLater() && flaky.contains(kind(it))
+                ? TestCase.of(it.name(), TestCase.Status.PASSED)
+                : it)
         .toList();
   }
 
@@ -166,11 +165,8 @@ public final class CommandJudge {
             Stream.concat(
                     statuses,
                     result.failures().stream()
-                        .map(
-                            it ->
-                                it.name().isEmpty()
-                                    ? StableText.of(it.quote().message())
-                                    : it.name()))
+                        .map(it ->
+                            it.name().isEmpty() ? StableText.of(it.quote().message()) : it.name()))
                 .distinct()
                 .sorted()
                 .toList());

@@ -112,11 +112,10 @@ final class FailureJudge {
 
   private boolean wasAnswered(long afterMillis, long untilMillis) {
     return traffic.contacts().stream()
-        .anyMatch(
-            contact ->
-                contact.lastAnswerMillis() != 0
-                    && contact.lastAnswerMillis() > afterMillis
-                    && contact.firstAnswerMillis() <= untilMillis);
+        .anyMatch(contact ->
+            contact.lastAnswerMillis() != 0
+                && contact.lastAnswerMillis() > afterMillis
+                && contact.firstAnswerMillis() <= untilMillis);
   }
 
   boolean hasLoss(int index) {
@@ -142,12 +141,11 @@ final class FailureJudge {
     Clue clue = isCheck ? Clue.WRONG_ANSWER : Clue.last(words);
     List<Loss> earlier = new ArrayList<>(losses);
     earlier.removeIf(loss -> loss.fromMillis() > window.toMillis());
-    claims.forEach(
-        (other, loss) -> {
-          if (other > index && isCheck) {
-            earlier.remove(loss);
-          }
-        });
+    claims.forEach((other, loss) -> {
+      if (other > index && isCheck) {
+        earlier.remove(loss);
+      }
+    });
     if (earlier.isEmpty()) {
       if (hasMetFault && traffic.view() == View.CUT_OFF) {
         return TestEnd.UNCLEAR;
@@ -206,10 +204,8 @@ final class FailureJudge {
         !isShared()
             && claims.containsKey(index)
             && earlier.stream()
-                .anyMatch(
-                    loss ->
-                        loss.isCertain()
-                            && !wasAnswered(loss.toMillis(), window(index).toMillis()));
+                .anyMatch(loss ->
+                    loss.isCertain() && !wasAnswered(loss.toMillis(), window(index).toMillis()));
     return isProven || clue == Clue.NO_ANSWER ? TestEnd.UNREACHABLE : TestEnd.UNCLEAR;
   }
 

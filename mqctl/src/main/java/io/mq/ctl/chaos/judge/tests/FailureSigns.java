@@ -70,11 +70,10 @@ final class FailureSigns {
         !http.isEmpty()
             && !traffic.usesOlder()
             && traffic.contacts().stream()
-                .allMatch(
-                    it ->
-                        it.route() != 0
-                            || (it.lastAnswerMillis() == 0
-                                && (!it.isLost() || baseline.speaksHttp(it.node()))));
+                .allMatch(it ->
+                    it.route() != 0
+                        || (it.lastAnswerMillis() == 0
+                            && (!it.isLost() || baseline.speaksHttp(it.node()))));
     connections = new FailureJudge(run, cases, traffic, hasAllAnswers());
   }
 
@@ -186,10 +185,9 @@ final class FailureSigns {
     }
     if (!http.doubtful.isEmpty()
         || unusual.stream()
-            .anyMatch(
-                it ->
-                    it.status() >= HttpURLConnection.HTTP_BAD_REQUEST
-                        && it.status() != HttpURLConnection.HTTP_NOT_FOUND)) {
+            .anyMatch(it ->
+                it.status() >= HttpURLConnection.HTTP_BAD_REQUEST
+                    && it.status() != HttpURLConnection.HTTP_NOT_FOUND)) {
       return Sign.UNCLEAR;
     }
     if (!isReadable || (!hasAllAnswers() && usesVictim())) {
@@ -253,10 +251,9 @@ final class FailureSigns {
         && traffic.contacts().stream()
             .noneMatch(it -> it.end() == Contact.End.UNSEEN && baseline.nodes().contains(it.node()))
         && Stream.concat(http.doubtful.stream(), unusual.stream())
-            .noneMatch(
-                it ->
-                    it.millis() < waits.getLast().fromMillis()
-                        && waits.stream().noneMatch(wait -> wait.last().equals(it)));
+            .noneMatch(it ->
+                it.millis() < waits.getLast().fromMillis()
+                    && waits.stream().noneMatch(wait -> wait.last().equals(it)));
   }
 
   Absence absence() {
@@ -265,10 +262,8 @@ final class FailureSigns {
     }
     if (repeatableWaits().isEmpty()
         && outages.stream()
-            .anyMatch(
-                it ->
-                    !it.cutsClients()
-                        && !http.awaited(it.fromMillis(), it.fromMillis()).isEmpty())) {
+            .anyMatch(it ->
+                !it.cutsClients() && !http.awaited(it.fromMillis(), it.fromMillis()).isEmpty())) {
       return Absence.AWAITED;
     }
     return usesVictim() || outages.isEmpty() ? Absence.NONE : Absence.PARTLY;
@@ -282,10 +277,9 @@ final class FailureSigns {
     return unusual.stream()
         .filter(it -> it.millis() >= outage.fromMillis())
         .filter(it -> !outage.hits(it.node()) || it.askedMillis() <= outage.fromMillis())
-        .anyMatch(
-            it ->
-                it.askedMillis() <= outage.toMillis()
-                    || (outage.cutsClients() && it.status() != HttpURLConnection.HTTP_NOT_FOUND));
+        .anyMatch(it ->
+            it.askedMillis() <= outage.toMillis()
+                || (outage.cutsClients() && it.status() != HttpURLConnection.HTTP_NOT_FOUND));
   }
 
   /** Returns after how many answers the command met its first error, or else ended. */
@@ -318,10 +312,9 @@ final class FailureSigns {
    */
   boolean hasMetStandIn(int index) {
     return Stream.concat(setbacks(index), http.doubtful.stream())
-        .anyMatch(
-            step ->
-                outages.stream()
-                    .anyMatch(it -> it.hasAnswered(step.node(), step.status(), step.millis())));
+        .anyMatch(step ->
+            outages.stream()
+                .anyMatch(it -> it.hasAnswered(step.node(), step.status(), step.millis())));
   }
 
   /** Returns true if a run has more failures than errors, and this one names none of those. */

@@ -124,9 +124,8 @@ public final class HttpAnswers {
     Map<Integer, List<Integer>> doneByKind = group(done, it -> it);
     isComplete =
         group(due, it -> it).entrySet().stream()
-            .allMatch(
-                it ->
-                    doneByKind.getOrDefault(it.getKey(), List.of()).size() >= it.getValue().size());
+            .allMatch(it ->
+                doneByKind.getOrDefault(it.getKey(), List.of()).size() >= it.getValue().size());
     // Within a series of like requests, it cannot be seen whether one is missing.
     hasSkippedNothing =
         isComplete

@@ -65,10 +65,8 @@ final class PlainReport {
       return List.of();
     }
     return failures.entrySet().stream()
-        .map(
-            it ->
-                TestCase.failed(
-                    it.getKey().replaceFirst("^[0-9]+\\) |^FAIL: .*", ""), it.getValue()))
+        .map(it ->
+            TestCase.failed(it.getKey().replaceFirst("^[0-9]+\\) |^FAIL: .*", ""), it.getValue()))
         .toList();
   }
 

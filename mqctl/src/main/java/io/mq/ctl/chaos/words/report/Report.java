@@ -36,13 +36,12 @@ public final class Report {
     StringBuilder rows = new StringBuilder("<tbody>\n");
     for (Map<String, Object> grade : grades) {
       rows.append("<tr>");
-      grade.forEach(
-          (name, value) -> {
-            String text = value.toString();
-            String link = "<a href=\"" + Escape.url(text) + "\">report</a>";
-            boolean isLink = name.equals("report") && !text.isEmpty();
-            rows.append("<td>").append(isLink ? link : Escape.html(text)).append("</td>");
-          });
+      grade.forEach((name, value) -> {
+        String text = value.toString();
+        String link = "<a href=\"" + Escape.url(text) + "\">report</a>";
+        boolean isLink = name.equals("report") && !text.isEmpty();
+        rows.append("<td>").append(isLink ? link : Escape.html(text)).append("</td>");
+      });
       rows.append("</tr>\n");
     }
     LocalFiles.writeResult(file, PageFile.of("grades.html", Map.of()).replace("<tbody>", rows));

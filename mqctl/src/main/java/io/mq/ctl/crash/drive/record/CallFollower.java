@@ -187,13 +187,12 @@ final class CallFollower {
         || !surroundings.testedDevices().contains(surroundings.deviceOf(path))) {
       return Optional.empty();
     }
-    return Optional.of(
-        () -> {
-          folder.syncedFileSystem();
-          boolean reportsError = isErrorUnseenBySyncfs;
-          isErrorUnseenBySyncfs = false;
-          return reportsError ? new Answer.Fail(Linux.EIO) : SKIP;
-        });
+    return Optional.of(() -> {
+      folder.syncedFileSystem();
+      boolean reportsError = isErrorUnseenBySyncfs;
+      isErrorUnseenBySyncfs = false;
+      return reportsError ? new Answer.Fail(Linux.EIO) : SKIP;
+    });
   }
 
   private Optional<Step> stepInFolder(Held held) throws IOException {
@@ -250,12 +249,11 @@ final class CallFollower {
   }
 
   private Answer print(FileCall.Write write) {
-    return then(
-        result -> {
-          if (result.orElse(0) > 0) {
-            folder.printed(output, write.from(), result.getAsLong());
-          }
-        });
+    return then(result -> {
+      if (result.orElse(0) > 0) {
+        folder.printed(output, write.from(), result.getAsLong());
+      }
+    });
   }
 
   private Optional<Step> stepOfWrite(FileCall.Write write, Held held) throws IOException {
@@ -263,11 +261,10 @@ final class CallFollower {
     if (file == null) {
       return Optional.empty();
     } else if (write.extent() == FileCall.Extent.WHOLE_RANGE) {
-      return Optional.of(
-          () ->
-              needsBlocks(file, write, held) && failing.refuses(Kind.ALLOCATION, file)
-                  ? new Answer.Fail(Linux.ENOSPC)
-                  : changeRange(file, held));
+      return Optional.of(() ->
+          needsBlocks(file, write, held) && failing.refuses(Kind.ALLOCATION, file)
+              ? new Answer.Fail(Linux.ENOSPC)
+              : changeRange(file, held));
     }
     OptionalLong available = CopySource.available(held);
     long length = Math.min(write.to() - write.from(), available.orElse(0));
@@ -352,16 +349,15 @@ final class CallFollower {
     if (needsSpace && failing.refuses(Kind.ALLOCATION, file)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
-    return then(
-        result -> {
-          folder.followSize(file, needsSpace);
-          if (allocates && result.orElse(-1) == 0) {
-            file.reserve(held.argument(2), held.argument(2) + held.argument(3));
-          }
-          if (resize.isSynchronous() && allocates && result.orElse(-1) == 0) {
-            folder.add(new Call.Sync("O_DSYNC", file.number, folder.path(file), 0, 0, false));
-          }
-        });
+    return then(result -> {
+      folder.followSize(file, needsSpace);
+      if (allocates && result.orElse(-1) == 0) {
+        file.reserve(held.argument(2), held.argument(2) + held.argument(3));
+      }
+      if (resize.isSynchronous() && allocates && result.orElse(-1) == 0) {
+        folder.add(new Call.Sync("O_DSYNC", file.number, folder.path(file), 0, 0, false));
+      }
+    });
   }
 
   private Answer sync(Node node, FileCall.Sync sync, Held held) throws IOException {
@@ -455,19 +451,18 @@ final class CallFollower {
     if (needsSpace && failing.refusesName(names.getLast().directory(), verb, text)) {
       return new Answer.Fail(Linux.ENOSPC);
     }
-    return then(
-        result -> {
-          List<Call.Name> changes = new ArrayList<>();
-          for (Name each : result.orElse(0) < 0 ? List.<Name>of() : names) {
-            int inode = folder.lookUp(each.directory(), each.name());
-            if (inode != folder.logged(each.directory(), each.name())) {
-              changes.add(new Call.Name(each.directory().number, each.name(), inode));
-            }
-          }
-          if (!changes.isEmpty()) {
-            folder.changed(new Call.Names(verb, text, changes, needsSpace));
-          }
-        });
+    return then(result -> {
+      List<Call.Name> changes = new ArrayList<>();
+      for (Name each : result.orElse(0) < 0 ? List.<Name>of() : names) {
+        int inode = folder.lookUp(each.directory(), each.name());
+        if (inode != folder.logged(each.directory(), each.name())) {
+          changes.add(new Call.Name(each.directory().number, each.name(), inode));
+        }
+      }
+      if (!changes.isEmpty()) {
+        folder.changed(new Call.Names(verb, text, changes, needsSpace));
+      }
+    });
   }
 
   private boolean isFree(Name name) {

@@ -82,10 +82,9 @@ public final class Stage implements AutoCloseable {
    */
   public static Stage open(Places places, Map<String, String> environment) throws IOException {
     Requirements.missingFor("crash tests")
-        .ifPresent(
-            missing -> {
-              throw ClusterException.failed(missing + ".");
-            });
+        .ifPresent(missing -> {
+          throw ClusterException.failed(missing + ".");
+        });
     String variable = environment.getOrDefault("TMPDIR", "");
     Path parent = Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
     if (!Files.isDirectory(parent) || places.roots().contains(parent.toRealPath())) {

@@ -130,11 +130,10 @@ public final class StateFolder {
               ? directories.keySet().stream()
               : entries.stream().map(Entry::path).filter(directories::containsKey);
       names
-          .filter(
-              name ->
-                  Trees.find(state, name)
-                      .filter(entry -> entry.inode() instanceof Inode.Directory)
-                      .isPresent())
+          .filter(name ->
+              Trees.find(state, name)
+                  .filter(entry -> entry.inode() instanceof Inode.Directory)
+                  .isPresent())
           .forEach(name -> watch.get().add(name, roots.resolve(name)));
       roots.all().forEach(root -> watch.get().add(root.name(), root.place()));
       watch.get().skip();

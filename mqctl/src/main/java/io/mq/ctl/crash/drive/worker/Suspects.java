@@ -59,15 +59,14 @@ final class Suspects {
       return state.entries();
     }
     SortedMap<String, Entry> entries = new TreeMap<>();
-    ways.forEach(
-        (directory, names) -> {
-          for (String name : names) {
-            String path = join(directory, name);
-            Trees.find(state, path)
-                .map(entry -> trees.contains(path) ? Trees.below(entry) : List.of(entry))
-                .ifPresent(found -> found.forEach(entry -> entries.put(entry.path(), entry)));
-          }
-        });
+    ways.forEach((directory, names) -> {
+      for (String name : names) {
+        String path = join(directory, name);
+        Trees.find(state, path)
+            .map(entry -> trees.contains(path) ? Trees.below(entry) : List.of(entry))
+            .ifPresent(found -> found.forEach(entry -> entries.put(entry.path(), entry)));
+      }
+    });
     return List.copyOf(entries.values());
   }
 

@@ -21,11 +21,10 @@ public final class Workers {
       throws IOException, InterruptedException {
     List<Callable<Boolean>> tasks = new ArrayList<>();
     for (W worker : workers) {
-      tasks.add(
-          () -> {
-            work.run(worker);
-            return true;
-          });
+      tasks.add(() -> {
+        work.run(worker);
+        return true;
+      });
     }
     try (ExecutorService threads = Executors.newFixedThreadPool(tasks.size())) {
       for (Future<Boolean> task : threads.invokeAll(tasks)) {

@@ -251,13 +251,12 @@ final class Crashes {
       loseAllData(crash);
       if (first.call() < disk.commits.btrfs()) {
         LostResize.of(replay, first.call())
-            .ifPresent(
-                lost -> {
-                  Version version =
-                      new Version(
-                          lost.withSizeOfLastName(point), point, lost.call(), 0, Long.MAX_VALUE);
-                  loseAllData(crash.withFiles(Map.of(lost.inode(), version)));
-                });
+            .ifPresent(lost -> {
+              Version version =
+                  new Version(
+                      lost.withSizeOfLastName(point), point, lost.call(), 0, Long.MAX_VALUE);
+              loseAllData(crash.withFiles(Map.of(lost.inode(), version)));
+            });
       }
     }
     List<UnsyncedNames.Change> unsynced = disk.names.underPosix();

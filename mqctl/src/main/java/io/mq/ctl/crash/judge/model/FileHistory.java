@@ -117,10 +117,9 @@ public final class FileHistory {
   public boolean isOverwrittenUnread(String path) {
     return changesOf(path).stream()
         .limit(1)
-        .anyMatch(
-            i ->
-                calls.get(i) instanceof Call.Resize
-                    && readOf(path).filter(read -> read <= i).isEmpty());
+        .anyMatch(i ->
+            calls.get(i) instanceof Call.Resize
+                && readOf(path).filter(read -> read <= i).isEmpty());
   }
 
   public boolean isRename(int index) {

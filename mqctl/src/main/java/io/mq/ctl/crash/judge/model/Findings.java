@@ -130,13 +130,11 @@ public final class Findings {
           .add(state);
     }
     List<Explanation> all = new ArrayList<>();
-    byKind.forEach(
-        (kind, alike) -> {
-          findings.isCurrent =
-              other ->
-                  kind.map(other::equals).orElseGet(() -> !byKind.containsKey(Optional.of(other)));
-          all.addAll(findings.causesOf(alike, failed.get(alike.getFirst())));
-        });
+    byKind.forEach((kind, alike) -> {
+      findings.isCurrent =
+          other -> kind.map(other::equals).orElseGet(() -> !byKind.containsKey(Optional.of(other)));
+      all.addAll(findings.causesOf(alike, failed.get(alike.getFirst())));
+    });
     all.sort(Comparator.comparing(Explanation::state, seriousFirst));
     return all;
   }

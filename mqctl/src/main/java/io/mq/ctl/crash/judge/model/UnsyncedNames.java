@@ -203,10 +203,8 @@ record UnsyncedNames(
     }
     return taken.contains(slots.getFirst())
         && onBtrfs.stream()
-            .noneMatch(
-                other ->
-                    other.call() < change.call()
-                        && other.after().contains(change.before().getFirst()));
+            .noneMatch(other ->
+                other.call() < change.call() && other.after().contains(change.before().getFirst()));
   }
 
   private static int lastSync(Call.Name name, Trie<Integer> synced) {

@@ -53,10 +53,9 @@ public final class Journals {
   /** Between two commits, a database is neither old nor new, and its journal is gone. */
   Optional<String> of(String path, Folder state) {
     return byFile.computeIfAbsent(path, this::find).stream()
-        .filter(
-            it ->
-                hasData(state, path)
-                    || (hasData(state, it) && !isSame(file(state, it), file(first, it))))
+        .filter(it ->
+            hasData(state, path)
+                || (hasData(state, it) && !isSame(file(state, it), file(first, it))))
         .findFirst();
   }
 

@@ -137,9 +137,8 @@ public final class OldOrNew implements Rule {
   public Optional<String> wipedFile(Recorded run, Folder state) {
     return changedFiles(run, state).stream()
         .filter(path -> !history.isOverwrittenUnread(path))
-        .filter(
-            path ->
-                !hasData(state, path) && hasData(run.first(), path) && hasData(clean.last(), path))
+        .filter(path ->
+            !hasData(state, path) && hasData(run.first(), path) && hasData(clean.last(), path))
         .findFirst();
   }
 
@@ -148,11 +147,10 @@ public final class OldOrNew implements Rule {
     return differingPaths(clean.first(), state).stream()
         .filter(path -> versions.containsKey(path) && file(clean.last(), path).isPresent())
         .filter(path -> !isSame(file(state, path), file(clean.first(), path)))
-        .filter(
-            path ->
-                file(state, path)
-                    .filter(it -> isNew(clean, path, it) || isOwnVersion(run, path, it))
-                    .isEmpty())
+        .filter(path ->
+            file(state, path)
+                .filter(it -> isNew(clean, path, it) || isOwnVersion(run, path, it))
+                .isEmpty())
         .toList();
   }
 
@@ -231,13 +229,12 @@ public final class OldOrNew implements Rule {
         damages.add(ofFile(path, old, state, contents));
       }
     }
-    published.forEach(
-        (path, link) -> {
-          if (Contents.file(state, link).equals(Contents.file(clean.last(), link))
-              && file(state, path).filter(it -> isNew(run, path, it)).isEmpty()) {
-            damages.add(new Damage.Unready(Harm.MAY_RECOVER, path, link));
-          }
-        });
+    published.forEach((path, link) -> {
+      if (Contents.file(state, link).equals(Contents.file(clean.last(), link))
+          && file(state, path).filter(it -> isNew(run, path, it)).isEmpty()) {
+        damages.add(new Damage.Unready(Harm.MAY_RECOVER, path, link));
+      }
+    });
     return damages;
   }
 
@@ -419,12 +416,11 @@ public final class OldOrNew implements Rule {
         .filter(path -> file(control.last(), path).isEmpty())
         .forEach(renamed::add);
     versions(control.log())
-        .forEach(
-            (path, others) -> {
-              if (versions.containsKey(path) && !others.equals(versions.get(path))) {
-                Stream.concat(others.stream(), versions.get(path).stream())
-                    .forEach(version -> varying.merge(path, size(version), Math::min));
-              }
-            });
+        .forEach((path, others) -> {
+          if (versions.containsKey(path) && !others.equals(versions.get(path))) {
+            Stream.concat(others.stream(), versions.get(path).stream())
+                .forEach(version -> varying.merge(path, size(version), Math::min));
+          }
+        });
   }
 }

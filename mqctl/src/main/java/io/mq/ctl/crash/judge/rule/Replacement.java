@@ -225,12 +225,11 @@ public record Replacement(List<Target> targets, List<Inode> drafts) {
         changed.isEmpty() ? Optional.empty() : experiments.on(clean.first());
     return control
         .filter(it -> it.exit().equals(clean.exit()))
-        .map(
-            again ->
-                changed.stream()
-                    .filter(it -> endsAlike(it, again, clean))
-                    .map(it -> it.as(Tie.DERIVED))
-                    .toList())
+        .map(again ->
+            changed.stream()
+                .filter(it -> endsAlike(it, again, clean))
+                .map(it -> it.as(Tie.DERIVED))
+                .toList())
         .orElse(changed);
   }
 

@@ -86,13 +86,12 @@ public final class Replacements {
       throws IOException, InterruptedException {
     List<String> open = new ArrayList<>();
     List<String> plain = new ArrayList<>();
-    bySource.forEach(
-        (source, it) -> {
-          List<Tie> ties = it.targets().stream().map(Target::tie).toList();
-          if (!ties.isEmpty() && !ties.contains(Tie.NEEDED)) {
-            (ties.equals(List.of(Tie.DERIVED)) ? plain : open).add(source);
-          }
-        });
+    bySource.forEach((source, it) -> {
+      List<Tie> ties = it.targets().stream().map(Target::tie).toList();
+      if (!ties.isEmpty() && !ties.contains(Tie.NEEDED)) {
+        (ties.equals(List.of(Tie.DERIVED)) ? plain : open).add(source);
+      }
+    });
     plain.stream().limit(MAX_PLAIN_EXPERIMENTS).forEach(open::add);
     for (String source : open) {
       bySource.put(source, bySource.get(source).narrowed(source, clean, experiments));
@@ -103,11 +102,10 @@ public final class Replacements {
         .filter(it -> it.tie() != Tie.LATER)
         .map(Target::path)
         .distinct()
-        .filter(
-            it ->
-                history.changesOf(it).stream()
-                    .limit(1)
-                    .anyMatch(i -> file(history.at(i + 1), it).isEmpty()))
+        .filter(it ->
+            history.changesOf(it).stream()
+                .limit(1)
+                .anyMatch(i -> file(history.at(i + 1), it).isEmpty()))
         .toList()
         .forEach(path -> moved(path).ifPresent(to -> bySource.putIfAbsent(path, only(to))));
     Set<String> givenUp = new HashSet<>(given.stream().filter(this::isGivenUp).toList());
@@ -158,13 +156,12 @@ public final class Replacements {
     Optional<Recorded> run =
         experiments.onMadeUp(Trees.withBytes(first, path, Replacement.noise(size(old))));
     return written.stream()
-        .filter(
-            it ->
-                isSame(file(last, it), Optional.of(old))
-                    || (run.isPresent()
-                        && hasData(run.get().last(), it)
-                        && !isSame(file(run.get().last(), it), file(first, it))
-                        && Replacement.isResized(it, run.get(), clean)))
+        .filter(it ->
+            isSame(file(last, it), Optional.of(old))
+                || (run.isPresent()
+                    && hasData(run.get().last(), it)
+                    && !isSame(file(run.get().last(), it), file(first, it))
+                    && Replacement.isResized(it, run.get(), clean)))
         .toList();
   }
 
@@ -175,22 +172,20 @@ public final class Replacements {
   private boolean isVacated(String path) {
     return !hasData(last, path)
         || first.paths(Trees.find(last, path).orElseThrow().number()).stream()
-            .anyMatch(
-                donor ->
-                    !donor.equals(path)
-                        && (file(last, donor).isPresent() || moved(path).isPresent())
-                        && !isSame(file(last, donor), file(last, path))
-                        && !isSame(file(first, path), file(last, path)));
+            .anyMatch(donor ->
+                !donor.equals(path)
+                    && (file(last, donor).isPresent() || moved(path).isPresent())
+                    && !isSame(file(last, donor), file(last, path))
+                    && !isSame(file(first, path), file(last, path)));
   }
 
   private Optional<Target> moved(String path) {
     return Trees.find(first, path)
-        .flatMap(
-            old ->
-                last.paths(old.number()).stream()
-                    .filter(it -> !it.equals(path) && !history.changesOf(it).isEmpty())
-                    .findFirst()
-                    .map(it -> new Target(it, last.inode(old.number()), Tie.NEEDED)));
+        .flatMap(old ->
+            last.paths(old.number()).stream()
+                .filter(it -> !it.equals(path) && !history.changesOf(it).isEmpty())
+                .findFirst()
+                .map(it -> new Target(it, last.inode(old.number()), Tie.NEEDED)));
   }
 
   private Replacement find(String source) {
@@ -198,19 +193,17 @@ public final class Replacements {
     Entry old = Trees.find(first, source).orElseThrow();
     Optional<Target> same =
         moved(source)
-            .or(
-                () ->
-                    read.flatMap(_ -> atEnd.holding(old.inode()))
-                        .map(it -> new Target(it, old.inode(), Tie.NEEDED)));
+            .or(() ->
+                read.flatMap(_ -> atEnd.holding(old.inode()))
+                    .map(it -> new Target(it, old.inode(), Tie.NEEDED)));
     if (same.isPresent() || read.isEmpty()) {
       return same.map(Replacements::only).orElse(Replacement.NONE);
     }
     int gone =
         IntStream.range(read.get(), history.end())
-            .filter(
-                i ->
-                    history.at(i).paths(old.number()).isEmpty()
-                        || size(history.at(i).inode(old.number())) == 0)
+            .filter(i ->
+                history.at(i).paths(old.number()).isEmpty()
+                    || size(history.at(i).inode(old.number())) == 0)
             .findFirst()
             .orElse(history.end());
     int done = Objects.requireNonNullElse(sourceReads.ceiling(gone), history.end());

@@ -59,11 +59,10 @@ public final class SameReading implements Rule {
       throws IOException, InterruptedException {
     return probe
         .on(Question.of(question.folder()))
-        .map(
-            found ->
-                found.equals(before) && !found.equals(after)
-                    ? Answer.failed(new Damage.OfProcess(Damage.Objection.OLD_OUTPUT, found))
-                    : Answer.PASSED)
+        .map(found ->
+            found.equals(before) && !found.equals(after)
+                ? Answer.failed(new Damage.OfProcess(Damage.Objection.OLD_OUTPUT, found))
+                : Answer.PASSED)
         .orElse(Answer.UNKNOWN);
   }
 

@@ -95,12 +95,11 @@ record SourceText(String text, List<MatchResult> matches) {
     return matches.stream()
         .filter(word -> lasts.get(word.group()) > word.start())
         .findFirst()
-        .map(
-            word -> {
-              String records = text.substring(word.start(), lasts.get(word.group()));
-              String more = records.repeat(Math.min(REPEATS, MAX_BYTES / records.length()));
-              return text.substring(0, word.start()) + more + text.substring(word.start());
-            })
+        .map(word -> {
+          String records = text.substring(word.start(), lasts.get(word.group()));
+          String more = records.repeat(Math.min(REPEATS, MAX_BYTES / records.length()));
+          return text.substring(0, word.start()) + more + text.substring(word.start());
+        })
         .map(it -> Bytes.of(it.getBytes(ISO_8859_1)));
   }
 }

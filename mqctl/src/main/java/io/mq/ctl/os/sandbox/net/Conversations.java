@@ -49,15 +49,14 @@ final class Conversations {
 
   List<Conversation> all() {
     List<Conversation> list = new ArrayList<>();
-    all.forEach(
-        (ends, times) ->
-            list.add(
-                new Conversation(
-                    ends.from().toString(),
-                    ends.to().toString(),
-                    times.openedMillis,
-                    times.dataMillis,
-                    times.asksInHttp)));
+    all.forEach((ends, times) ->
+        list.add(
+            new Conversation(
+                ends.from().toString(),
+                ends.to().toString(),
+                times.openedMillis,
+                times.dataMillis,
+                times.asksInHttp)));
     return list;
   }
 }

@@ -94,14 +94,13 @@ final class HostNetwork {
     CompletableFuture<Cable> cable = new CompletableFuture<>();
     Thread.ofPlatform()
         .name("far-end")
-        .start(
-            () -> {
-              try {
-                cable.complete(createFarEnd(namespace, mac));
-              } catch (IOException | RuntimeException e) {
-                cable.completeExceptionally(e);
-              }
-            });
+        .start(() -> {
+          try {
+            cable.complete(createFarEnd(namespace, mac));
+          } catch (IOException | RuntimeException e) {
+            cable.completeExceptionally(e);
+          }
+        });
     try {
       return cable.join();
     } catch (CompletionException e) {

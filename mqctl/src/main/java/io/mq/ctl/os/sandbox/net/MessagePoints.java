@@ -115,10 +115,9 @@ final class MessagePoints {
     if (waiting.size() < MAX_HELD) {
       waiting.add(new Held(to, new Packet(bytes.toArray(ValueLayout.JAVA_BYTE))));
     }
-    trap.ifPresent(
-        sprung -> {
-          var _ = sprung.released().thenAccept(how -> release(from, how));
-        });
+    trap.ifPresent(sprung -> {
+      var _ = sprung.released().thenAccept(how -> release(from, how));
+    });
     return true;
   }
 

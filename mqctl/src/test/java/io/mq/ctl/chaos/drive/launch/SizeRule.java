@@ -16,9 +16,8 @@ public record SizeRule(int least) implements Rule {
   @Override
   public Stream<Doubt> judge(Facts facts) {
     return facts.evidence().last(ClusterSize.class).filter(size -> size.nodes() < least).stream()
-        .map(
-            size ->
-                new Doubt.InconclusiveHistory(
-                    new Verdict.Undecided("only " + size.nodes() + " nodes took part")));
+        .map(size ->
+            new Doubt.InconclusiveHistory(
+                new Verdict.Undecided("only " + size.nodes() + " nodes took part")));
   }
 }

@@ -136,11 +136,10 @@ class LoadTest {
 
     system.answerMillis = 1_850; // More than a fifth of the timeout.
 
-    await(
-        () -> {
-          load.adapt(true);
-          return load.chokedAt().isPresent();
-        });
+    await(() -> {
+      load.adapt(true);
+      return load.chokedAt().isPresent();
+    });
   }
 
   @Test

@@ -85,12 +85,11 @@ class AgendaTest {
             "with a call on a file",
             "after: 1s, during: 1s",
             "exclude each other")
-        .forEach(
-            (fields, expected) -> {
-              String text = "duration: 1s\nfaults: [{kind: kill, " + fields + "}]";
-              String message = assertThrows(ConfigException.class, () -> parse(text)).getMessage();
-              assertTrue(message.contains(expected), message);
-            });
+        .forEach((fields, expected) -> {
+          String text = "duration: 1s\nfaults: [{kind: kill, " + fields + "}]";
+          String message = assertThrows(ConfigException.class, () -> parse(text)).getMessage();
+          assertTrue(message.contains(expected), message);
+        });
   }
 
   private static Schedule parse(String text) throws ConfigException {

@@ -23,12 +23,11 @@ class ReplicasTest {
   private static SystemStatus roles(String... roles) {
     return new SystemStatus(
         IntStream.range(0, roles.length)
-            .mapToObj(
-                i ->
-                    new NodeStatus(
-                        new NodeId(i + 1),
-                        NodeHealth.Condition.UP,
-                        Optional.of(new NodeStatus.State(roles[i], 1))))
+            .mapToObj(i ->
+                new NodeStatus(
+                    new NodeId(i + 1),
+                    NodeHealth.Condition.UP,
+                    Optional.of(new NodeStatus.State(roles[i], 1))))
             .toList());
   }
 
@@ -82,21 +81,20 @@ class ReplicasTest {
   private static SystemStatus applied(long... counts) {
     return new SystemStatus(
         IntStream.range(0, counts.length)
-            .mapToObj(
-                i ->
-                    new NodeStatus(
-                        new NodeId(i + 1),
-                        NodeHealth.Condition.UP,
-                        Optional.of(
-                            new NodeStatus.State(
-                                i == 0 ? "LEADER" : "FOLLOWER",
-                                1,
-                                -1,
-                                -1,
-                                -1,
-                                counts[i],
-                                null,
-                                Optional.empty()))))
+            .mapToObj(i ->
+                new NodeStatus(
+                    new NodeId(i + 1),
+                    NodeHealth.Condition.UP,
+                    Optional.of(
+                        new NodeStatus.State(
+                            i == 0 ? "LEADER" : "FOLLOWER",
+                            1,
+                            -1,
+                            -1,
+                            -1,
+                            counts[i],
+                            null,
+                            Optional.empty()))))
             .toList());
   }
 

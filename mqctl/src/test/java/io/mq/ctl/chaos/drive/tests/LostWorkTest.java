@@ -68,9 +68,8 @@ class LostWorkTest {
     run(Phase.DURING, 2, method, statuses);
     run(Phase.AFTER, 3, method, usualStatus);
     int lost = "GET /jobs/2".hashCode();
-    return JudgedRuns.answering(
-            request ->
-                new KeptRequests.Reply(200, (request == lost ? "waiting" : "done").hashCode()))
+    return JudgedRuns.answering(request ->
+            new KeptRequests.Reply(200, (request == lost ? "waiting" : "done").hashCode()))
         .findLostWork(judge, "test")
         .isPresent();
   }

@@ -135,11 +135,10 @@ class RecordedSuitesTest {
     AtomicLong asked = new AtomicLong();
 
     assertTrue(
-        JudgedRuns.answering(
-                request ->
-                    asked.incrementAndGet() == failing
-                        ? new KeptRequests.Reply(503, 0)
-                        : answers.get(request))
+        JudgedRuns.answering(request ->
+                asked.incrementAndGet() == failing
+                    ? new KeptRequests.Reply(503, 0)
+                    : answers.get(request))
             .findLostWork(judge, "test")
             .isPresent());
   }

@@ -144,11 +144,10 @@ class TestRunTest extends PlainHost {
         List.of(TestEnd.CANCELLED, TestEnd.PASSED), tests().stream().map(TestEnd::of).toList());
     for (String pid : Files.readAllLines(folder.resolve("pids"))) {
       waitFor("the end of " + pid)
-          .until(
-              () ->
-                  ProcessHandle.of(Long.parseLong(pid))
-                      .flatMap(left -> left.info().command())
-                      .isEmpty());
+          .until(() ->
+              ProcessHandle.of(Long.parseLong(pid))
+                  .flatMap(left -> left.info().command())
+                  .isEmpty());
     }
   }
 
@@ -184,11 +183,10 @@ class TestRunTest extends PlainHost {
             new HistoryRecorder(history))) {
       assertTrue(run.prepare(0, false));
       Files.createFile(folder.resolve("broken"));
-      Thread.startVirtualThread(
-          () -> {
-            waitFor("a failure").until(() -> run.progress().contains("failed"));
-            run.giveUp();
-          });
+      Thread.startVirtualThread(() -> {
+        waitFor("a failure").until(() -> run.progress().contains("failed"));
+        run.giveUp();
+      });
       run.finish(600_000);
     }
 

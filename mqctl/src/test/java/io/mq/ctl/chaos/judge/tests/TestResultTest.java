@@ -573,13 +573,12 @@ public class TestResultTest {
       int polls = phase == Phase.DURING ? 3 : 1;
       List<Contact> contacts =
           IntStream.range(0, 2 * polls)
-              .mapToObj(
-                  i ->
-                      said(
-                          700 + i,
-                          700 + i,
-                          "GET /" + phase + i / polls,
-                          polls > 1 ? "waiting" : "done"))
+              .mapToObj(i ->
+                  said(
+                      700 + i,
+                      700 + i,
+                      "GET /" + phase + i / polls,
+                      polls > 1 ? "waiting" : "done"))
               .toList();
       var _ =
           judge.judge(
@@ -597,10 +596,9 @@ public class TestResultTest {
               true);
     }
     Recovered system =
-        JudgedRuns.answering(
-            request ->
-                new KeptRequests.Reply(
-                    200, (request == "GET /DURING1".hashCode() ? "waiting" : "done").hashCode()));
+        JudgedRuns.answering(request ->
+            new KeptRequests.Reply(
+                200, (request == "GET /DURING1".hashCode() ? "waiting" : "done").hashCode()));
 
     assertEquals(
         "FAIL: second", system.findLostWork(judge, "test").orElseThrow().quote().message());

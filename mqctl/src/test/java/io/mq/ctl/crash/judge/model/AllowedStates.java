@@ -61,11 +61,10 @@ final class AllowedStates {
     List<UnsyncedNames.Change> unlogged = kind == BTRFS ? disk.names.onBtrfs() : List.of();
     Stream<Crash> outOfOrder =
         IntStream.range(1, 1 << unlogged.size())
-            .mapToObj(
-                bits ->
-                    unlogged.stream()
-                        .filter(each -> (bits >> unlogged.indexOf(each) & 1) != 0)
-                        .toList())
+            .mapToObj(bits ->
+                unlogged.stream()
+                    .filter(each -> (bits >> unlogged.indexOf(each) & 1) != 0)
+                    .toList())
             .filter(lost -> movesStayInOrder(unlogged, lost))
             .map(lost -> Crash.of(point, Loss.UNRELATED_NAMES, Data.LOST).withNames(lost));
     return Stream.concat(Stream.concat(Stream.of(none), inOrder), outOfOrder);
@@ -159,10 +158,9 @@ final class AllowedStates {
           long shift = pagesMovedBy(call);
           shifts.addAll(
               shift == 0 ? List.of() : shifts.stream().map(each -> each - shift).toList());
-          shifts.forEach(
-              each ->
-                  (replay.call(call) instanceof Call.Resize ? truncated : later)
-                      .add(shifted(version, each)));
+          shifts.forEach(each ->
+              (replay.call(call) instanceof Call.Resize ? truncated : later)
+                  .add(shifted(version, each)));
           if (kind == BTRFS) {
             LostResize.of(replay, call)
                 .ifPresent(lost -> ends.add(lost.withSizeOfLastName(point).size()));
@@ -193,10 +191,9 @@ final class AllowedStates {
     private List<Integer> unsyncedCalls() {
       List<Integer> pending = Disk.Pending.calls(Trie.get(disk.pending, inode));
       return IntStream.range(pending.isEmpty() ? point : pending.getLast(), point)
-          .filter(
-              call ->
-                  pending.contains(call)
-                      || (replay.call(call) instanceof Call.Sync sync && sync.inode() == inode))
+          .filter(call ->
+              pending.contains(call)
+                  || (replay.call(call) instanceof Call.Sync sync && sync.inode() == inode))
           .boxed()
           .toList();
     }

@@ -163,9 +163,8 @@ class BothDisksIT {
       losses += lost.isEmpty() ? 0 : 1;
       Replay replay = new Replay(log);
       if (Stream.of(FileSystemKind.values())
-          .allMatch(
-              kind ->
-                  new AllowedStates(replay, log.calls().size(), kind).explain(left).isEmpty())) {
+          .allMatch(kind ->
+              new AllowedStates(replay, log.calls().size(), kind).explain(left).isEmpty())) {
         unexplained.add("Seed %d ran %s and left:%n%s".formatted(seed, printed(log), lost));
       }
     }

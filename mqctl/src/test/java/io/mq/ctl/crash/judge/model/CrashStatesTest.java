@@ -455,10 +455,8 @@ class CrashStatesTest {
   private static boolean isLeftAlone(int inode, List<Folder> folders) {
     Folder first = folders.getFirst();
     return folders.stream()
-        .allMatch(
-            f ->
-                f.inode(inode).equals(first.inode(inode))
-                    && f.paths(inode).equals(first.paths(inode)));
+        .allMatch(f ->
+            f.inode(inode).equals(first.inode(inode)) && f.paths(inode).equals(first.paths(inode)));
   }
 
   private static Map<String, Integer> names(Folder folder) {

@@ -99,15 +99,14 @@ class FindingsTest {
         Map.of(
             "f.new", "`f.new`", "tmpqwertyui", "that becomes `f`", ".f.a8Xk2Q", "that becomes `f`");
 
-    targets.forEach(
-        (name, target) -> {
-          Program program =
-              new Program().given("f", "v0").create(name).append(name, "v1").rename(name, "f");
+    targets.forEach((name, target) -> {
+      Program program =
+          new Program().given("f", "v0").create(name).append(name, "v1").rename(name, "f");
 
-          assertEquals(
-              "Fix: sync the file " + target + " between 2 and 3.",
-              advice(findings(program, FindingsTest::hasVersion)));
-        });
+      assertEquals(
+          "Fix: sync the file " + target + " between 2 and 3.",
+          advice(findings(program, FindingsTest::hasVersion)));
+    });
   }
 
   @Test

@@ -177,20 +177,19 @@ class RealFileSystemsIT {
       seen.merge(Loss.SHORT_WRITE, 1, Integer::sum);
     }
     run.crashes()
-        .forEach(
-            (point, real) -> {
-              Optional<Set<Loss>> losses = new AllowedStates(replay, point, kind).explain(real);
-              losses.orElse(Set.of()).forEach(loss -> seen.merge(loss, 1, Integer::sum));
-              if (losses.isEmpty()) {
-                unexplained.add(
-                    "Seed %d ran:%n%s%nA power loss after %s left:%n%s"
-                        .formatted(
-                            run.seed(),
-                            run.story(),
-                            replay.call(point - 1).text(),
-                            RealDisk.differences(real, replay.disk(point).running)));
-              }
-            });
+        .forEach((point, real) -> {
+          Optional<Set<Loss>> losses = new AllowedStates(replay, point, kind).explain(real);
+          losses.orElse(Set.of()).forEach(loss -> seen.merge(loss, 1, Integer::sum));
+          if (losses.isEmpty()) {
+            unexplained.add(
+                "Seed %d ran:%n%s%nA power loss after %s left:%n%s"
+                    .formatted(
+                        run.seed(),
+                        run.story(),
+                        replay.call(point - 1).text(),
+                        RealDisk.differences(real, replay.disk(point).running)));
+          }
+        });
     return unexplained;
   }
 }

@@ -243,21 +243,19 @@ class PacketSwitchIT {
     int sent = 2_000;
     network.inject(N1, fault(new Block()));
     try (DatagramSocket sender = network.udp(N1, 1)) {
-      network.whileStalled(
-          () -> {
-            for (int i = 0; i < sent; i++) {
-              send(sender, address(N2, 1), "x".repeat(8_000));
-            }
-            return null;
-          });
+      network.whileStalled(() -> {
+        for (int i = 0; i < sent; i++) {
+          send(sender, address(N2, 1), "x".repeat(8_000));
+        }
+        return null;
+      });
     }
     waitFor("every packet to be blocked or counted as missed")
-        .until(
-            () -> {
-              long kept = sent - network.evidence(N1).missed();
-              return kept < sent
-                  && network.counts(N1).equals(List.of(new PacketCount("n1", "n2", kept, kept, 0)));
-            });
+        .until(() -> {
+          long kept = sent - network.evidence(N1).missed();
+          return kept < sent
+              && network.counts(N1).equals(List.of(new PacketCount("n1", "n2", kept, kept, 0)));
+        });
   }
 
   private static FaultSpec fault(NetworkEffect effect) {

@@ -202,11 +202,10 @@ public abstract class ClusterSystem implements SystemUnderTest {
   private SystemStatus ofMembers(ClusterHealth health) {
     return new SystemStatus(
         SystemStatus.of(health).nodes().stream()
-            .map(
-                node ->
-                    isMember(node.id().toString())
-                        ? node
-                        : new NodeStatus(node.id(), node.condition(), Optional.empty()))
+            .map(node ->
+                isMember(node.id().toString())
+                    ? node
+                    : new NodeStatus(node.id(), node.condition(), Optional.empty()))
             .toList());
   }
 
@@ -408,12 +407,11 @@ public abstract class ClusterSystem implements SystemUnderTest {
   @Override
   public final Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints) {
     EventFeed feed = new EventFeed(cluster::layout, checkpoints);
-    feed.follow(
-        event -> {
-          if (event.role() == null || isMember(event.node())) {
-            events.accept(event);
-          }
-        });
+    feed.follow(event -> {
+      if (event.role() == null || isMember(event.node())) {
+        events.accept(event);
+      }
+    });
     return feed::close;
   }
 

@@ -77,13 +77,11 @@ final class LeasedFaults implements AutoCloseable {
     if (!ids.isEmpty()) {
       Map<Key, FaultView> views = byKey(faults.renew(ids, SystemUnderTest.LEASE_MILLIS));
       // A node that has restarted may use the same id for another fault.
-      renewed.forEach(
-          latest ->
-              latest.replaceAll(
-                  (key, old) ->
-                      views.containsKey(key) && views.get(key).spec().equals(old.spec())
-                          ? views.get(key)
-                          : old));
+      renewed.forEach(latest ->
+          latest.replaceAll((key, old) ->
+              views.containsKey(key) && views.get(key).spec().equals(old.spec())
+                  ? views.get(key)
+                  : old));
     }
   }
 

@@ -114,14 +114,12 @@ public final class Messages {
     String resultField = call.result().map(Call.Result::field).orElse("type");
     return call.result()
         .flatMap(result -> wrongResult(result, fields))
-        .or(
-            () ->
-                fields.keySet().stream()
-                    .filter(
-                        field ->
-                            !FIELDS_OF_EVERY_REPLY.contains(field) && !field.equals(resultField))
-                    .findFirst()
-                    .map(field -> "Maelstrom allows no field " + Values.show(field) + " there"));
+        .or(() ->
+            fields.keySet().stream()
+                .filter(
+                    field -> !FIELDS_OF_EVERY_REPLY.contains(field) && !field.equals(resultField))
+                .findFirst()
+                .map(field -> "Maelstrom allows no field " + Values.show(field) + " there"));
   }
 
   private static Optional<String> wrongResult(Call.Result result, Map<String, Object> fields) {
@@ -155,9 +153,8 @@ public final class Messages {
 
   private static boolean isListOfMessages(Object value) {
     return Values.elements(value).stream()
-        .allMatch(
-            each ->
-                each instanceof List<?> pair && pair.size() == 2 && isWholeNumber(pair.getFirst()));
+        .allMatch(each ->
+            each instanceof List<?> pair && pair.size() == 2 && isWholeNumber(pair.getFirst()));
   }
 
   private static boolean isWholeNumber(Object value) {

@@ -81,16 +81,15 @@ final class MaelstromDisks extends Disks implements AutoCloseable {
     }
     List<Runnable> ends = new ArrayList<>();
     plan.specs()
-        .forEach(
-            (node, specs) -> {
-              if (specs.stream().anyMatch(spec -> !(spec.effect() instanceof SlowForce))) {
-                afflicted.add(node);
-              }
-              FaultTable table = faults.get(node);
-              List<String> ids = table.add(specs).stream().map(FaultView::id).toList();
-              table.renew(ids, FaultSpec.MAX_LEASE_MILLIS);
-              ends.add(() -> ids.forEach(table::clear));
-            });
+        .forEach((node, specs) -> {
+          if (specs.stream().anyMatch(spec -> !(spec.effect() instanceof SlowForce))) {
+            afflicted.add(node);
+          }
+          FaultTable table = faults.get(node);
+          List<String> ids = table.add(specs).stream().map(FaultView::id).toList();
+          table.renew(ids, FaultSpec.MAX_LEASE_MILLIS);
+          ends.add(() -> ids.forEach(table::clear));
+        });
     return Optional.of(new Injection(() -> ends.forEach(Runnable::run), Optional::empty));
   }
 

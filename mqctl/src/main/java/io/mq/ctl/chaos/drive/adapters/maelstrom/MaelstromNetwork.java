@@ -218,12 +218,11 @@ final class MaelstromNetwork implements AutoCloseable {
     List<Runnable> clear = new ArrayList<>();
     plan.specs().values().forEach(specs -> specs.forEach(this::requireKnownTypes));
     plan.specs()
-        .forEach(
-            (node, specs) -> {
-              List<String> ids = faults.add(node, specs).stream().map(FaultView::id).toList();
-              var _ = faults.of(node).renew(ids, LEASE_MILLIS);
-              clear.add(() -> ids.forEach(id -> cleared.addAll(faults.of(node).clear(id))));
-            });
+        .forEach((node, specs) -> {
+          List<String> ids = faults.add(node, specs).stream().map(FaultView::id).toList();
+          var _ = faults.of(node).renew(ids, LEASE_MILLIS);
+          clear.add(() -> ids.forEach(id -> cleared.addAll(faults.of(node).clear(id))));
+        });
     return new Injection(() -> clear.forEach(Runnable::run), () -> FaultView.total(cleared));
   }
 

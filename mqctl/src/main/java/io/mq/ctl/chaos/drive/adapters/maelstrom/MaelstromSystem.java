@@ -248,27 +248,25 @@ public final class MaelstromSystem implements SystemUnderTest {
         answers.put(id, network.request(STARTER, id, Messages.toNode(requests.apply(id))));
       }
     }
-    answers.forEach(
-        (id, future) -> {
-          Call call = requests.apply(id).call();
-          try {
-            JsonObject answer = awaitFirst(id, future);
-            boolean isOk = answer.text("type", "").equals(call.type() + "_ok");
-            if (!isOk) {
-              reject(id, call, answer, "its type must be " + call.type() + "_ok");
-            } else if (!call.equals(INIT)) { // Of that, Maelstrom checks only the type.
-              Messages.malformed(call, answer)
-                  .ifPresent(problem -> reject(id, call, answer, problem));
-            }
-          } catch (IOException e) {
-            if (!failures.containsKey(id) || !nodes.get(id).isRunning()) {
-              // The reason for an end has the last words of the node already.
-              String why = e.getMessage() + (nodes.get(id).isRunning() ? printed(id) : "");
-              throw ClusterException.unreachable(
-                  id + " did not answer " + call.type() + ": " + why + ".");
-            }
-          }
-        });
+    answers.forEach((id, future) -> {
+      Call call = requests.apply(id).call();
+      try {
+        JsonObject answer = awaitFirst(id, future);
+        boolean isOk = answer.text("type", "").equals(call.type() + "_ok");
+        if (!isOk) {
+          reject(id, call, answer, "its type must be " + call.type() + "_ok");
+        } else if (!call.equals(INIT)) { // Of that, Maelstrom checks only the type.
+          Messages.malformed(call, answer).ifPresent(problem -> reject(id, call, answer, problem));
+        }
+      } catch (IOException e) {
+        if (!failures.containsKey(id) || !nodes.get(id).isRunning()) {
+          // The reason for an end has the last words of the node already.
+          String why = e.getMessage() + (nodes.get(id).isRunning() ? printed(id) : "");
+          throw ClusterException.unreachable(
+              id + " did not answer " + call.type() + ": " + why + ".");
+        }
+      }
+    });
   }
 
   private JsonObject awaitFirst(NodeId node, CompletableFuture<JsonObject> answer)

@@ -140,11 +140,10 @@ public sealed class Mqnode extends MqnodeQueues implements Admin permits MqnodeS
     return health.nodes().stream()
         .flatMap(node -> node.state().stream())
         .filter(state -> state.appliedIndex() < committed)
-        .map(
-            (AdminState state) ->
-                Obstacle.ofNode(
-                    state.node(),
-                    "has applied only %d of %d entries".formatted(state.appliedIndex(), committed)))
+        .map((AdminState state) ->
+            Obstacle.ofNode(
+                state.node(),
+                "has applied only %d of %d entries".formatted(state.appliedIndex(), committed)))
         .findFirst();
   }
 }
