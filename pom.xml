@@ -429,9 +429,6 @@
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
           <version>${maven-dependency-plugin.version}</version>
-          <configuration>
-            <silent>true</silent>
-          </configuration>
           <executions>
             <execution>
               <!-- Both programs run it before their jar is written, so that a jar has all it needs. -->

@@ -256,7 +256,7 @@ public final class CommandTree implements Commands {
             line.add(first, command);
           });
     }
-    return line;
+    return List.copyOf(line);
   }
 
   @Override

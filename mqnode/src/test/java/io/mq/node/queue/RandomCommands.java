@@ -263,6 +263,6 @@ final class RandomCommands {
       int recent = Math.max(0, receipts.size() - 8);
       some.add(receipts.get(recent + random.nextInt(receipts.size() - recent)));
     }
-    return some;
+    return List.copyOf(some);
   }
 }

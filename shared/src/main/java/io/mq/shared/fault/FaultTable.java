@@ -179,7 +179,7 @@ public final class FaultTable {
         selected.add(fault);
       }
     }
-    return selected;
+    return List.copyOf(selected);
   }
 
   private void clearExpired() {

@@ -71,7 +71,7 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
     FaultTrail.of(verdict).stream()
         .filter(it -> !isNoted(it))
         .forEach(it -> lines.addAll(trail(it)));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Returns the field {@code story} of a verdict. The names are stable. */
@@ -144,7 +144,7 @@ public record EvidenceText(RunVerdict verdict, Optional<Story> story, Wording wo
         lines.add(name + " |   " + Excerpt.of(error.place()));
       }
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /**

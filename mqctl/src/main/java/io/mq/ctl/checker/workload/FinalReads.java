@@ -114,6 +114,6 @@ final class FinalReads {
       leftNanos -= isPauseCharged ? PAUSE_NANOS : 0;
       TimeUnit.NANOSECONDS.sleep(left.isEmpty() ? 0 : PAUSE_NANOS);
     }
-    return failed;
+    return Map.copyOf(failed);
   }
 }

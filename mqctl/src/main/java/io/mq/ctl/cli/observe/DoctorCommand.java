@@ -65,7 +65,7 @@ public final class DoctorCommand extends BaseCommand {
       if (results.stream().allMatch(each -> each.level() == Level.OK)) {
         var _ = readCluster(source); // Refuses what a run would refuse.
       }
-      return results;
+      return List.copyOf(results);
     }
     ClusterFile settings = readCluster(source);
     if (settings.program().filter(OtherProgram::isSandboxed).isPresent()) {

@@ -266,7 +266,7 @@ public final class UiServer implements AutoCloseable {
               "reason",
               verdict.text("reason", "")));
     }
-    return list;
+    return List.copyOf(list);
   }
 
   private void openReport(Context ctx) {

@@ -63,8 +63,9 @@ public final class ProgramChecks {
       } catch (ClusterException e) {
         // Nodes that exit do so with any peers_dial, which can only keep them from meeting.
         if (results.isEmpty() && e.kind() != ClusterException.Kind.UNREACHABLE) {
-          return List.of(
+          results.add(
               CheckResult.problem("start", e.getMessage(), "make the command start a node"));
+          return results;
         }
         results.add(CheckResult.warning("start", "with " + setting + ": " + e.getMessage(), ""));
       } finally {

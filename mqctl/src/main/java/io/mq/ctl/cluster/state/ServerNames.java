@@ -3,7 +3,6 @@ package io.mq.ctl.cluster.state;
 import io.mq.ctl.cluster.config.ServersFile.Server;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +57,7 @@ public record ServerNames(Path folder, Consumer<String> notes)
         noteUnlessExpected(servers.get(i), names.get(i));
       }
     }
-    return new ArrayList<>(names);
+    return List.copyOf(names);
   }
 
   private static void offer(List<NodeId> names, int server, NodeId name) {

@@ -171,7 +171,7 @@ public record TlsFolder(Path path) {
     if (tls != Tls.REQUIRED) {
       options.add(tls == Tls.MUTUAL ? MUTUAL_OPTION : OPTIONAL_OPTION);
     }
-    return options;
+    return List.copyOf(options);
   }
 
   static String read(Path file) {

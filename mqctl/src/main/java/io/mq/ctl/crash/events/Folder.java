@@ -102,7 +102,7 @@ public final class Folder {
         paths.add(parent.isEmpty() ? link.name() : parent + "/" + link.name());
       }
     }
-    return paths;
+    return List.copyOf(paths);
   }
 
   /** Returns the first path of an inode as calls show it, with "." for the root. */

@@ -63,7 +63,7 @@ final class Diagnosis {
           .filter(it -> !convicted.contains(it.file()))
           .forEach(all::add);
     }
-    return all;
+    return List.copyOf(all);
   }
 
   boolean passesWithoutPromise(Recorded run, CrashState state) {

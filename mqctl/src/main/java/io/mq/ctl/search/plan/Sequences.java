@@ -51,7 +51,7 @@ record Sequences(Knowledge known, Plan plan) {
       Stream.concat(wantsAll ? sequences(outages).stream() : Stream.empty(), failed(outages))
           .forEach(moves -> attempts.add(attempt(Share.SEQUENCES, moves, known.targets())));
     }
-    return attempts;
+    return List.copyOf(attempts);
   }
 
   /**

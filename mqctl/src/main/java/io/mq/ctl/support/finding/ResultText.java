@@ -59,7 +59,7 @@ public record ResultText(
       lines.add(oneRow("shown by: ", finding.places()));
     }
     lines.addAll(finding.evidence().repeat());
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Returns a line with as many names as fit into a row, but at least one. */

@@ -31,14 +31,12 @@ public final class Workers {
         task.get();
       }
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof IOException problem) {
-        throw problem;
-      } else if (e.getCause() instanceof UncheckedIOException problem) {
-        throw problem.getCause();
-      } else if (e.getCause() instanceof ClusterException problem) {
-        throw problem;
+      switch (e.getCause()) {
+        case IOException problem -> throw problem;
+        case UncheckedIOException problem -> throw problem.getCause();
+        case ClusterException problem -> throw problem;
+        case null, default -> throw new IllegalStateException(e.getCause());
       }
-      throw new IllegalStateException(e.getCause());
     }
   }
 }

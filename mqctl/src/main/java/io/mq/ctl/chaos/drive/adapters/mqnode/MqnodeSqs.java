@@ -69,7 +69,7 @@ public final class MqnodeSqs extends Mqnode {
     files.ca().ifPresent(file -> arguments.add("--ca=" + file));
     files.certificate().ifPresent(file -> arguments.add("--cert=" + file));
     files.key().ifPresent(file -> arguments.add("--key=" + file));
-    return arguments;
+    return List.copyOf(arguments);
   }
 
   public static Traits traits(int nodes) {
