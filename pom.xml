@@ -12,7 +12,8 @@
   <description>A durable FIFO message queue replicated by Raft, and the tool that runs and tests it.</description>
 
   <!-- Two modules are built at a time (.mvn/maven.config). Maven would warn that the toolchains plugin is not marked
-       as thread-safe (.mvn/jvm.config). It writes its cache in this module, before any other starts. -->
+       as thread-safe (.mvn/jvm.config). It writes its cache in this module, before any other starts.
+       That file also hides the warning for each library that a build copies again. -->
   <modules>
     <module>shared</module>
     <module>build/picocli</module>
