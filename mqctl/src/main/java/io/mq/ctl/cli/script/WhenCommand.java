@@ -126,7 +126,7 @@ public final class WhenCommand extends BaseCommand {
           message
               + " The condition "
               + UNDECIDED
-              + ": a node that it needs does not answer, does not report"
+              + ": a node that it needs does not exist, does not answer, does not report"
               + " its log, or has replaced a part of it with a snapshot.");
     }
     return ClusterException.failed(

@@ -39,7 +39,8 @@ public interface Condition {
 
   /** Parses a figure, such as {@code commit(n1)}. Its value is empty if it is unknown. */
   static Function<Facts, Optional<Long>> parseFigure(String text) {
-    return new Parser(text, false).whole(parser -> parser.figure(parser.token()));
+    var figure = new Parser(text, false).whole(parser -> parser.figure(parser.token()));
+    return facts -> figure.apply(facts).filter(Range::isExact).map(Range::least);
   }
 
   /**
@@ -183,22 +184,22 @@ public interface Condition {
           facts.isUp(node) ? Truth.of(facts.logHas().apply(node, message)) : Truth.UNKNOWN;
     }
 
-    private Function<Facts, Optional<Long>> figure(String name) {
+    private Function<Facts, Optional<Range>> figure(String name) {
       return switch (name) {
         case "lag" -> {
           NodeId node = node();
-          yield facts -> facts.lag(node);
+          yield facts -> facts.lag(node).map(Range::exactly);
         }
         case "term", "commit" -> {
           ToLongFunction<State> figure = name.equals("term") ? State::term : State::commitIndex;
           if (peek("(")) {
             NodeId node = node();
-            yield facts -> facts.of(node, figure);
+            yield facts -> facts.of(node, figure).map(Range::exactly);
           }
-          yield facts -> facts.highest(figure);
+          yield name.equals("term") ? Facts::term : Facts::commit;
         }
-        case "nodes" -> facts -> Optional.of(facts.answers().count());
-        case "elections" -> facts -> Optional.of(facts.elections());
+        case "nodes" -> facts -> Optional.of(Range.exactly(facts.answers().count()));
+        case "elections" -> facts -> Optional.of(Range.exactly(facts.elections()));
         default ->
             throw invalid(
                 "expected leader, up, down, agree, has, lag, term, commit, nodes or elections, got \"%s\""
@@ -206,7 +207,7 @@ public interface Condition {
       };
     }
 
-    private Condition comparison(Function<Facts, Optional<Long>> figure) {
+    private Condition comparison(Function<Facts, Optional<Range>> figure) {
       String operator = token();
       IntPredicate fits =
           switch (operator) {
@@ -219,7 +220,7 @@ public interface Condition {
             default -> throw invalid("expected > >= < <= = or !=, got \"" + operator + "\"");
           };
       long number = number();
-      return facts -> Truth.of(figure.apply(facts).map(it -> fits.test(Long.compare(it, number))));
+      return facts -> figure.apply(facts).map(it -> it.compare(number, fits)).orElse(Truth.UNKNOWN);
     }
 
     private NodeId node() {

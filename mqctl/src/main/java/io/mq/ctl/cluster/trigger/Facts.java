@@ -69,7 +69,32 @@ public record Facts(
     return state(node).filter(state -> state.lastIndex() >= 0);
   }
 
-  Optional<Long> highest(ToLongFunction<State> figure) {
+  private boolean hasMajority() {
+    return 2 * answers().count() > nodes().size();
+  }
+
+  /** No leader was elected in a later term than a majority knows of. */
+  Optional<Range> term() {
+    return highest(State::term).map(told -> new Range(told, hasMajority() ? told : Long.MAX_VALUE));
+  }
+
+  /**
+   * A silent leader may have committed more than it has told the others. But some node of each
+   * majority has stored those entries.
+   */
+  Optional<Range> commit() {
+    return highest(State::commitIndex)
+        .map(told -> {
+          if (answers().count() == nodes().size()) {
+            return Range.exactly(told);
+          }
+          boolean isBounded = hasMajority() && answers().allMatch(state -> state.lastIndex() >= 0);
+          long stored = isBounded ? highest(State::lastIndex).orElseThrow() : Long.MAX_VALUE;
+          return new Range(told, Math.max(told, stored));
+        });
+  }
+
+  private Optional<Long> highest(ToLongFunction<State> figure) {
     return answers().map(figure::applyAsLong).filter(value -> value >= 0).max(Long::compare);
   }
 
@@ -82,7 +107,7 @@ public record Facts(
    * can tell which log that is: a leader may have been deposed without knowing it.
    */
   Optional<Long> lag(NodeId node) {
-    if (log(node).isEmpty() || 2 * answers().count() <= nodes().size()) {
+    if (log(node).isEmpty() || !hasMajority()) {
       return Optional.empty();
     }
     State own = log(node).get();

@@ -65,6 +65,33 @@ final class ConditionTest {
   }
 
   @Test
+  void a_minority_can_tell_that_the_cluster_has_moved_on_but_not_that_it_has_not() {
+    NodeStatus[] nodes = {silent(1), silent(2), node(3, "FOLLOWER", 1, 9)};
+    for (String text : List.of("commit = 4", "not commit > 4", "commit < 50", "term = 1")) {
+      assertEquals(Truth.UNKNOWN, evaluate(text, nodes), text);
+    }
+    assertEquals(Truth.TRUE, evaluate("commit > 3 and commit != 3 and term >= 1", nodes));
+    assertEquals(Truth.TRUE, evaluate("commit(n3) = 4", nodes));
+    assertEquals(
+        Optional.empty(),
+        Condition.parseFigure("commit").apply(Facts.of(new SystemStatus(List.of(nodes)), 0)));
+  }
+
+  @Test
+  void a_dead_leader_may_have_committed_all_that_its_followers_have_stored() {
+    NodeStatus[] nodes = {silent(1), node(2, "FOLLOWER", 1, 9), node(3, "FOLLOWER", 1, 9)};
+    assertEquals(Truth.UNKNOWN, evaluate("commit = 4", nodes));
+    assertEquals(Truth.UNKNOWN, evaluate("commit != 7", nodes));
+    assertEquals(Truth.TRUE, evaluate("commit <= 9 and term = 1", nodes));
+  }
+
+  @Test
+  void the_commit_index_is_exact_if_all_nodes_answer() {
+    assertEquals(
+        Truth.TRUE, evaluate("commit = 4", node(1, "LEADER", 1, 9), node(2, "FOLLOWER", 1, 7)));
+  }
+
+  @Test
   void a_figure_that_no_node_tells_is_unknown() {
     assertEquals(Truth.UNKNOWN, evaluate("commit < 5 or term < 5", silent(1)));
     var program = Optional.of(new NodeStatus.State("LEADER", 1));
@@ -112,7 +139,8 @@ final class ConditionTest {
         "elections(4)                              | false",
         "elections < 4                             | true",
         "term != 7                                 | false",
-        "commit <= 95                              | true",
+        "commit <= 95                              | unknown",
+        "commit >= 95 and commit <= 100            | true",
         "nodes = 4                                 | true",
       })
   void evaluates_conditions(String text, String value) {
