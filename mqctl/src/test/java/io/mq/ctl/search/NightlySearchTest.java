@@ -81,7 +81,7 @@ class NightlySearchTest {
   }
 
   @Test
-  void a_finding_at_a_point_that_its_fix_has_removed_is_mentioned() {
+  void a_finding_whose_point_no_longer_comes_keeps_each_night_from_ok() {
     Options options = SimulatedSearch.options("", "");
     Model broken = Models.named("crash in recovery");
     Saved found = new SimulatedSearch(broken, 1, options).callUntilViolation(HOURS).saved();
@@ -90,9 +90,20 @@ class NightlySearchTest {
             .with(it ->
                 it.spots.removeIf(spot -> spot.point().toString().contains("checkpoint.tmp")));
 
-    String screen = night(fixed, options, found, HOURS).result().lines(false).toString();
+    SimulatedSearch first = night(fixed, options, found, HOURS);
+    SimulatedSearch second = night(fixed, options, first.saved(), HOURS);
 
-    assertTrue(screen.matches("(?s).*did not show again in [^.]*checkpoint.tmp.*"), screen);
+    for (SimulatedSearch search : List.of(first, second)) {
+      assertTrue(
+          search
+              .verdict()
+              .matches(
+                  "UNDECIDED These failed before the last change, and their faults did not strike"
+                      + " again: [^.]*checkpoint.tmp.*give --fresh[.]"),
+          search.verdict());
+      String screen = search.result().lines(false).toString();
+      assertFalse(screen.contains("did not show again"), screen);
+    }
   }
 
   @Test
@@ -132,13 +143,13 @@ class NightlySearchTest {
 
   @Test
   void a_failure_that_cannot_be_tried_again_is_named_and_keeps_the_search_from_ok() {
-    Saved before = afterFailures("cache:kill", "cache:write dump after open|start|power-loss|2");
+    Saved before = afterFailures("cache:kill", "cache:pause");
 
     SimulatedSearch search = night(Stories.soundShop(), OPTIONS, before, HOURS);
 
     assertEquals(
         "UNDECIDED These failed before the last change, and are not among the trials of this"
-            + " search: cache:kill, power-loss before write dump after open. If the change or the"
+            + " search: cache:kill, cache:pause. If the change or the"
             + " options rule them out, give --fresh.",
         search.verdict());
   }

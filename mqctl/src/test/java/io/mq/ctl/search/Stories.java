@@ -14,9 +14,12 @@ import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Result;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The searches and the made-up results that the stories about simulated systems share. */
 public final class Stories {
@@ -58,6 +61,7 @@ public final class Stories {
 
   /** Returns a search in which only these trials have run before a change, and have failed. */
   static Saved afterFailures(String... keys) {
+    Map<String, String> places = Stream.of(keys).collect(Collectors.toMap(key -> key, key -> key));
     Saved start = Saved.START;
     return new Saved(
         start.calm(),
@@ -69,7 +73,7 @@ public final class Stories {
         start.findings(),
         0,
         start.spentMillis(),
-        Optional.of(Outdated.NONE.plus(List.of(keys), List.of(keys))),
+        Optional.of(Outdated.NONE.plus(List.of(keys), places)),
         start.journal(),
         start.observations());
   }

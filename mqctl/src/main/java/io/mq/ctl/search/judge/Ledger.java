@@ -57,13 +57,6 @@ public final class Ledger {
       return point.isEmpty() && !attempt.contains(" ");
     }
 
-    /**
-     * A fix often removes the very call at which a fault had shown its bug, so a miss counts too.
-     */
-    public boolean isUneventful() {
-      return state == State.PASSED || state == State.MISSED;
-    }
-
     public Tally failed() {
       return new Tally(attempt, point, outage, State.FAILED, runs, true, outcome, spentMillis);
     }

@@ -87,15 +87,29 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
    * from the plan, so that no rule of the plan can hide a failure.
    */
   public List<String> unplannedFailures() {
-    return failedPlaces(key -> plan.attempt(key).isEmpty() && !hasVanished(key) && !hasResult(key));
+    return failedPlaces(key -> plan.attempt(key).isEmpty() && !hasResult(key));
   }
 
-  /** Returns the places of the trials that failed before the inputs changed, and not since. */
+  /**
+   * Returns the places of those that it has planned, and given up because their faults did not
+   * strike. A fix may have removed the point, but it may also have another name now, or be rare.
+   */
+  public List<String> missedFailures() {
+    return failedPlaces(key ->
+        !hasResult(key)
+            && plan.attempt(key)
+                .filter(it -> !known.isOpen(it) && !hasFailedOrIsInDoubt(it.follows()))
+                .isPresent());
+  }
+
+  /**
+   * Returns the places of the trials that failed before the inputs changed, and have now passed.
+   */
   public List<String> notSeenAgain() {
-    List<String> gone = new ArrayList<>(failedPlaces(_ -> true));
-    gone.removeAll(failedPlaces(key -> tally(key).filter(it -> !it.isUneventful()).isPresent()));
-    gone.removeAll(unplannedFailures());
-    formerFailures().forEach(it -> gone.remove(it.place()));
+    Predicate<String> hasPassed =
+        key -> tally(key).filter(it -> it.state() == Ledger.State.PASSED).isPresent();
+    List<String> gone = new ArrayList<>(failedPlaces(hasPassed));
+    gone.removeAll(failedPlaces(hasPassed.negate()));
     allFindings().forEach(it -> gone.remove(it.subject().place()));
     return gone;
   }
@@ -103,20 +117,20 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   private List<String> failedPlaces(Predicate<String> isChosen) {
     return known.outdated.failed().stream()
         .filter(isChosen)
-        .map(key -> plan.attempt(key).map(Attempt::place).orElseGet(() -> Attempt.placeOf(key)))
+        .map(key -> known.outdated.places().getOrDefault(key, key))
         .distinct()
         .toList();
   }
 
   private boolean hasResult(String key) {
-    return tally(key).filter(it -> it.isUneventful() || it.state().hasStruck()).isPresent();
+    return known.ledger.is(key, Ledger.State.PASSED) || hasFailedOrIsInDoubt(key);
   }
 
-  /** Returns true if a run without faults has shown that the point of an attempt comes no more. */
-  private boolean hasVanished(String key) {
-    return plan.catalog.all().stream()
-        .anyMatch(
-            it -> it.origin() == KnownPoint.Origin.FIRST_USE && key.startsWith(it.key() + "|"));
+  /** The result reports such an attempt anyway, unless the team has accepted it. */
+  private boolean hasFailedOrIsInDoubt(String key) {
+    return known.findings.blames(key)
+        || known.findings.suspects(key)
+        || tally(key).filter(it -> it.state() == Ledger.State.FAILED || it.isDoubt()).isPresent();
   }
 
   /** Returns the storms of the plan, also those that have run. */

@@ -11,6 +11,7 @@ import io.mq.ctl.search.judge.ParallelSafety;
 import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.judge.Trust;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
@@ -20,6 +21,7 @@ import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.plan.PointCatalog;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -78,10 +80,8 @@ public record Saved(
     old.findings.accept(accepts);
     List<String> tried = new ArrayList<>();
     for (Tally tally : tallies) {
-      // A run that has proved nothing does not clear an earlier failure.
-      if (tally.isUneventful()
-          || tally.state().hasStruck()
-          || !old.outdated.hasFailed(tally.attempt())) {
+      // A run that has proved nothing, or has missed its point, does not clear an earlier failure.
+      if (tally.state().hasStruck() || !old.outdated.hasFailed(tally.attempt())) {
         tried.add(tally.attempt());
       }
       if (tally.state() == Ledger.State.MISSED && !tally.point().isEmpty()) {
@@ -89,18 +89,7 @@ public record Saved(
       }
     }
     findings.forEach(it -> tried.add(it.subject().key()));
-    Stream<String> ofFindings =
-        old.findings.open().stream()
-            .flatMap(it -> it.recipe().steps().stream())
-            .flatMap(it -> Stream.of(it.key(), it.follows()))
-            .filter(key -> !key.isEmpty());
-    // These looked like another finding, but its fix need not be theirs.
-    Stream<String> alike =
-        old.ledger.all().stream()
-            .filter(it -> it.state() == Ledger.State.FAILED)
-            .filter(it -> it.outcome().filter(run -> accepts.test(Site.of(it), run)).isEmpty())
-            .map(Tally::attempt);
-    Outdated all = old.outdated.plus(tried, Stream.concat(ofFindings, alike).toList());
+    Outdated all = old.outdated.plus(tried, failures(old, accepts));
     List<String> nodes = layout.targets().stream().map(Service::node).toList();
     Set<String> selectors =
         new HashSet<>(List.of(Move.SAME, Move.OTHERS, "leader", "follower", "all"));
@@ -113,5 +102,33 @@ public record Saved(
                     .allMatch(move -> selectors.containsAll(List.of(move.nodes().split(" ")))))
             .toList(),
         Optional.of(all));
+  }
+
+  /** Returns the places of the attempts that must pass after a change, by their keys. */
+  private Map<String, String> failures(Knowledge old, BiPredicate<Site, Outcome> accepts) {
+    Map<String, String> failed = new HashMap<>();
+    for (Suspicion finding : old.findings.open()) {
+      for (Attempt step : finding.recipe().steps()) {
+        // Shortening may have dropped the move that an attempt is named after.
+        String place = old.ledger.tally(step.key()).map(this::place).orElseGet(step::place);
+        Stream.of(step.key(), step.follows())
+            .filter(key -> !key.isEmpty())
+            .forEach(key -> failed.put(key, place));
+      }
+    }
+    // These looked like another finding, but its fix need not be theirs.
+    old.ledger.all().stream()
+        .filter(it -> it.state() == Ledger.State.FAILED)
+        .filter(it -> it.outcome().filter(run -> accepts.test(Site.of(it), run)).isEmpty())
+        .forEach(it -> failed.put(it.attempt(), place(it)));
+    return failed;
+  }
+
+  private String place(Tally tally) {
+    return catalog.points().stream()
+        .filter(it -> it.key().equals(tally.point()))
+        .findFirst()
+        .map(it -> Attempt.place(tally.outage(), it.point().name()))
+        .orElse(Attempt.firstKey(tally.attempt()));
   }
 }

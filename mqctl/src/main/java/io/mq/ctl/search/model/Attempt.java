@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -22,9 +21,6 @@ public record Attempt(
 
   /** Ends the key of a second form. */
   public static final String SECOND = "|2";
-
-  private static final Pattern KEY_AT_POINT =
-      Pattern.compile("^[^: ]*:(?<point>.*?)([|]start|[|]long)?[|](?<outage>[a-z-]+)([|].*)?$");
 
   /**
    * The kinds of work, which share the time by their weights. Otherwise the many points of a
@@ -123,9 +119,9 @@ public record Attempt(
     return key.endsWith(SECOND) ? firstKey(key.substring(0, key.length() - SECOND.length())) : key;
   }
 
-  /** Returns the {@link #place} of an attempt of which only the key is known. */
-  public static String placeOf(String key) {
-    return KEY_AT_POINT.matcher(firstKey(key)).replaceFirst("${outage} before ${point}");
+  /** Returns the {@link #place} of an outage at the point with this name. */
+  public static String place(Outage outage, String point) {
+    return outage.word() + " before " + point;
   }
 
   /** Returns true if it has an outage after which a node must catch up. */
@@ -177,7 +173,7 @@ public record Attempt(
   /** Returns the same, with other names for the selectors of its moves. */
   public String place(UnaryOperator<String> names) {
     if (aimed() >= 0) {
-      return outage().word() + " before " + aim().point();
+      return place(outage(), aim().point());
     }
     if (!point.isEmpty()) {
       // A finding may turn out not to need the point at which it was first seen.

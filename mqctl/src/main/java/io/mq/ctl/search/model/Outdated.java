@@ -12,10 +12,12 @@ import java.util.TreeMap;
  * in each call still gets everywhere.
  *
  * @param ranks by the key of an attempt or of a missed point; the higher, the more recent
+ * @param places the {@link Attempt#place} of each attempt that has failed, by its key. The plan may
+ *     no longer have that attempt
  */
-public record Outdated(Map<String, Long> ranks) {
+public record Outdated(Map<String, Long> ranks, Map<String, String> places) {
 
-  public static final Outdated NONE = new Outdated(Map.of());
+  public static final Outdated NONE = new Outdated(Map.of(), Map.of());
 
   private static final long FAILED = -1;
   private static final long NEVER_TRIED = 0;
@@ -38,8 +40,13 @@ public record Outdated(Map<String, Long> ranks) {
     return ranks.getOrDefault(key, NEVER_TRIED) == FAILED;
   }
 
-  /** Adds the keys of the results that a change has just outdated. */
-  public Outdated plus(Collection<String> tried, Collection<String> failed) {
+  /**
+   * Adds the results that a change has just outdated.
+   *
+   * @param tried the keys of their attempts
+   * @param failed the places of those that have failed, by their keys
+   */
+  public Outdated plus(Collection<String> tried, Map<String, String> failed) {
     long latest = 1 + ranks.values().stream().reduce(NEVER_TRIED, Math::max);
     Map<String, Long> all = new TreeMap<>(ranks);
     tried.forEach(key -> all.put(key, latest));
@@ -50,8 +57,11 @@ public record Outdated(Map<String, Long> ranks) {
         .skip(MAX_KEYS)
         .toList()
         .forEach(all::remove);
-    failed.forEach(key -> all.put(key, FAILED));
-    return new Outdated(all);
+    failed.keySet().forEach(key -> all.put(key, FAILED));
+    Map<String, String> known = new TreeMap<>(places);
+    known.putAll(failed);
+    known.keySet().removeIf(key -> all.getOrDefault(key, NEVER_TRIED) != FAILED);
+    return new Outdated(all, known);
   }
 
   /** Returns the keys of the attempts that had a finding before a change. */
@@ -61,7 +71,12 @@ public record Outdated(Map<String, Long> ranks) {
 
   /** Returns true if a fault at a point has failed, and has not been tried since. */
   public boolean hasFailedAt(String point) {
+    return hasFailedAny(point + "|");
+  }
+
+  /** Returns true if an attempt whose key begins like this had a finding before a change. */
+  public boolean hasFailedAny(String start) {
     return ranks.entrySet().stream()
-        .anyMatch(it -> it.getValue() == FAILED && it.getKey().startsWith(point + "|"));
+        .anyMatch(it -> it.getValue() == FAILED && it.getKey().startsWith(start));
   }
 }

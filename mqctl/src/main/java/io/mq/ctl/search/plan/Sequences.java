@@ -12,7 +12,6 @@ import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -48,24 +47,27 @@ record Sequences(Knowledge known, Plan plan) {
     if (selection.isOfAllPoints() || (selection.isOfWholeServices() && known.baseline.hasRoles())) {
       List<Move> outages = longOutages(replicas);
       boolean wantsAll = !known.layout.hasTests() || known.options.isDeep() || !replicas.isEmpty();
-      Stream.concat(wantsAll ? sequences(outages).stream() : Stream.empty(), failed(outages))
+      Stream.concat(
+              wantsAll ? sequences(outages).stream() : Stream.empty(), failed(List.of(), outages))
           .forEach(moves -> attempts.add(attempt(Share.SEQUENCES, moves, known.targets())));
     }
     return List.copyOf(attempts);
   }
 
   /**
-   * Returns the sequences of some outages that failed before a change. A deep search or another
-   * release may have tried others than this one would, and their keys name their moves.
+   * Returns the sequences of some outages that continue a start, and that failed before a change. A
+   * deep search or another release may have tried others than this one would.
    */
-  private Stream<List<Move>> failed(List<Move> outages) {
-    Map<String, Move> byKey = new HashMap<>();
-    outages.forEach(
-        it -> byKey.put(Attempt.sequence(Share.SEQUENCES, List.of(it), name -> name), it));
-    return known.outdated.failed().stream()
-        .map(key -> List.of(key.replace(", ", ",long ").split(",", -1)))
-        .filter(byKey.keySet()::containsAll)
-        .map(keys -> keys.stream().map(byKey::get).toList());
+  private Stream<List<Move>> failed(List<Move> start, List<Move> outages) {
+    return outages.stream()
+        .map(next -> Stream.concat(start.stream(), Stream.of(next)).toList())
+        .filter(moves -> known.outdated.hasFailedAny(key(Share.SEQUENCES, moves)))
+        .flatMap(moves ->
+            Stream.concat(
+                known.outdated.hasFailed(key(Share.SEQUENCES, moves))
+                    ? Stream.of(moves)
+                    : Stream.empty(),
+                failed(moves, outages)));
   }
 
   /** Returns true if some moves take long, because they keep a node away. */
@@ -185,6 +187,10 @@ record Sequences(Knowledge known, Plan plan) {
   }
 
   private static Attempt attempt(Share share, List<Move> moves, List<String> nodes) {
-    return new Attempt(Attempt.sequence(share, moves, it -> it), "", share, moves, nodes, "");
+    return new Attempt(key(share, moves), "", share, moves, nodes, "");
+  }
+
+  private static String key(Share share, List<Move> moves) {
+    return Attempt.sequence(share, moves, it -> it);
   }
 }

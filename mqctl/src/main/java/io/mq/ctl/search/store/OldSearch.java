@@ -3,7 +3,9 @@ package io.mq.ctl.search.store;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.search.judge.Baseline;
 import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
+import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -16,9 +18,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Converts the state of a search that a release up to 0.11.0 has saved into today's form. */
 final class OldSearch {
+
+  private static final Pattern KEY_AT_POINT =
+      Pattern.compile("^[^: ]*:(?<point>.*?)([|]start|[|]long)?[|](?<outage>[a-z-]+)([|].*)?$");
 
   private OldSearch() {}
 
@@ -38,7 +45,21 @@ final class OldSearch {
     addNotes(search.fields());
     convertOddities(search.object("oddities"));
     reopenPoints(search);
+    if (search.has("outdated")) {
+      addPlaces(search.object("outdated"));
+    }
     return search.as(Saved.class);
+  }
+
+  /** Of the attempts that had failed before a change, only the keys were saved. */
+  private static void addPlaces(JsonObject outdated) throws JsonException {
+    Map<String, String> places = new TreeMap<>();
+    for (String key : outdated.as(Outdated.class).failed()) {
+      places.put(
+          key,
+          KEY_AT_POINT.matcher(Attempt.firstKey(key)).replaceFirst("${outage} before ${point}"));
+    }
+    outdated.fields().put("places", places);
   }
 
   /**

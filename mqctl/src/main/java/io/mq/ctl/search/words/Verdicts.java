@@ -35,24 +35,20 @@ record Verdicts(SearchResult summary, Progress progress) {
                   + "."
                   + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")));
     }
-    if (!progress.formerFailures().isEmpty()) {
-      entries.add(
-          Finding.of(
-              "NOT_RETRIED",
-              Status.UNDECIDED,
-              "These failed before the last change, and have not been tried since: "
-                  + Words.some(
-                      progress.formerFailures().stream().map(Attempt::place).distinct().toList())
-                  + "."));
-    }
-    if (summary.pace.isPresent() && !progress.unplannedFailures().isEmpty()) {
-      entries.add(
-          Finding.of(
-              "NOT_RETRIED",
-              Status.UNDECIDED,
-              "These failed before the last change, and are not among the trials of this search: "
-                  + Words.some(progress.unplannedFailures())
-                  + ". If the change or the options rule them out, give --fresh."));
+    List<String> waiting =
+        progress.formerFailures().stream().map(Attempt::place).distinct().toList();
+    notRetried(waiting, "have not been tried since", "").ifPresent(entries::add);
+    if (summary.pace.isPresent()) {
+      notRetried(
+              progress.unplannedFailures(),
+              "are not among the trials of this search",
+              " If the change or the options rule them out, give --fresh.")
+          .ifPresent(entries::add);
+      notRetried(
+              progress.missedFailures(),
+              "their faults did not strike again",
+              " If the change has removed or renamed these points, give --fresh.")
+          .ifPresent(entries::add);
     }
     summary.triage.findings.stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);
     if (!areNotAimedAccepted() && progress.findings().stream().noneMatch(Suspicion::isProven)) {
@@ -67,6 +63,15 @@ record Verdicts(SearchResult summary, Progress progress) {
         good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
             ? ok(good.reason() + " " + summary.failures.questions())
             : good);
+  }
+
+  private static Optional<Finding> notRetried(List<String> places, String why, String advice) {
+    String reason =
+        "These failed before the last change, and %s: %s.%s"
+            .formatted(why, Words.some(places), advice);
+    return places.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Finding.of("NOT_RETRIED", Status.UNDECIDED, reason));
   }
 
   /** Returns a note on the outages that were not aimed at points, if they are accepted to fail. */

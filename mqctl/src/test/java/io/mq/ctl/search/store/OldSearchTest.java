@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,26 @@ class OldSearchTest {
   void a_search_that_could_not_name_a_message_looks_for_its_points_again() throws IOException {
     assertTrue(looksForPointsAgain("reply on 5432"), "it may have been a prepared INSERT");
     assertFalse(looksForPointsAgain("reply POST /transfers on 7401"));
+  }
+
+  @Test
+  void a_failure_from_before_a_change_gets_its_place_from_its_key() throws IOException {
+    String key = "cache:write dump after open|start|power-loss|2";
+    try (InputStream in = OldSearchTest.class.getResourceAsStream("0.6-points.json")) {
+      JsonObject state = Json.parse(in.readAllBytes());
+      state
+          .object("search")
+          .fields()
+          .put("outdated", Map.of("ranks", Map.of(key, -1L, "db:kill", -1L, "db:pause", 1L)));
+
+      Saved saved =
+          OldSearch.read(
+              Json.write(state.fields()), folder, new Model("bank", 150).nodes(1).layout());
+
+      assertEquals(
+          Map.of(key, "power-loss before write dump after open", "db:kill", "db:kill"),
+          saved.outdated().orElseThrow().places());
+    }
   }
 
   @Test
