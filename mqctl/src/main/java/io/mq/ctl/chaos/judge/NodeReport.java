@@ -76,10 +76,10 @@ public record NodeReport(
   /** A quick restart may fall between two polls, so that the node is never seen down. */
   private boolean wasRestarted(long untilNanos, List<FaultEvent> faults) {
     return faults.stream()
-        .filter(fault ->
-            FaultCatalog.has(fault.action(), Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS))
+        .filter(fault -> fault.timeNanos() > nanos && fault.timeNanos() <= untilNanos)
         .filter(this::affects)
-        .anyMatch(fault -> fault.timeNanos() > nanos && fault.timeNanos() <= untilNanos);
+        .anyMatch(fault ->
+            FaultCatalog.has(fault.action(), Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS));
   }
 
   private boolean affects(FaultEvent fault) {

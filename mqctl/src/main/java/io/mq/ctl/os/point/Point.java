@@ -2,7 +2,9 @@ package io.mq.ctl.os.point;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Something that a node is about to do.
@@ -28,6 +30,12 @@ public record Point(
     MESSAGE("request", "reply", "continue"),
     LOG("log");
 
+    /** The kind of each packet and each call is looked up. */
+    private static final Map<String, Kind> BY_VERB =
+        Arrays.stream(values())
+            .flatMap(kind -> kind.verbs.stream().map(verb -> Map.entry(verb, kind)))
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+
     @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<String> verbs;
 
@@ -37,8 +45,7 @@ public record Point(
 
     /** Returns the kind of a name or a pattern, by its first word. */
     public static Optional<Kind> of(String name) {
-      String verb = name.split(" ", 2)[0];
-      return Arrays.stream(values()).filter(kind -> kind.verbs.contains(verb)).findFirst();
+      return Optional.ofNullable(BY_VERB.get(verbOf(name)));
     }
 
     static List<String> allVerbs() {
@@ -53,7 +60,12 @@ public record Point(
 
   /** Returns the first word of its name. */
   public String verb() {
-    return name.split(" ", 2)[0];
+    return verbOf(name);
+  }
+
+  private static String verbOf(String name) {
+    int blank = name.indexOf(' ');
+    return blank < 0 ? name : name.substring(0, blank);
   }
 
   public Kind kind() {
