@@ -21,6 +21,7 @@ import io.mq.ctl.search.judge.Judge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.support.Renamer;
 import java.util.Map;
 import java.util.Random;
 import java.util.Scanner;
@@ -175,6 +176,20 @@ class ImportRulesTest {
             .or(belongToAnyOf(Thread.class, System.class, Process.class)));
     neverUses("io.mq.ctl.chaos.store", resideInAPackage("io.mq.ctl.chaos.[drive|judge|words].."));
     neverUses("io.mq.ctl.chaos.words", resideInAPackage("io.mq.ctl.chaos.drive.."));
+  }
+
+  @Test
+  void only_the_reader_of_old_runs_rewrites_the_sentences_of_a_run() {
+    noClasses()
+        .that()
+        .resideInAnyPackage(
+            "io.mq.ctl.[search|chaos|crash|checker|os|cli.chaos]..", "io.mq.ctl.cluster")
+        .and()
+        .doNotHaveSimpleName("OldEvidence")
+        .should()
+        .dependOnClassesThat()
+        .belongToAnyOf(Renamer.class)
+        .check(MAIN);
   }
 
   @Test

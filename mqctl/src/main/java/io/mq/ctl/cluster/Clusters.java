@@ -18,7 +18,6 @@ import io.mq.ctl.cluster.state.NodeUser;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
@@ -151,21 +150,22 @@ public final class Clusters {
 
   private static void start(
       Cluster cluster, boolean awaitsLeader, long timeoutMillis, Progress progress) {
-    NodeNames names = Containers.names(cluster.folder());
+
     Progress named =
         new Progress() {
           @Override
           public void note(String what) {
-            progress.note(names.inMessage(what));
+            progress.note(what);
           }
 
           // Services start slowly and one by one, so their steps count as notes.
           @Override
           public void node(NodeId node, String what) {
-            if (names.inMessage(node + " " + what).startsWith(node + " ")) {
+            String name = Containers.nameOf(cluster.layout(), node);
+            if (name.equals(node.toString())) {
               progress.node(node, what);
             } else {
-              note(node + " " + what);
+              note(name + " " + what);
             }
           }
 
@@ -174,12 +174,8 @@ public final class Clusters {
             progress.deleted(sentence);
           }
         };
-    try {
-      new NodeProcesses(cluster, named)
-          .startCluster(cluster.state().nodes(), awaitsLeader, timeoutMillis);
-    } catch (ClusterException e) {
-      throw names.in(e);
-    }
+    new NodeProcesses(cluster, named)
+        .startCluster(cluster.state().nodes(), awaitsLeader, timeoutMillis);
   }
 
   /** Returns a name that no cluster has, so that removing a temporary cluster removes no other. */

@@ -2,6 +2,7 @@ package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.NodeProgram;
@@ -60,8 +61,9 @@ public final class FileCommands {
           timeoutMillis,
           () -> !Host.of(state).isAlive(node) || Inside.listens(cluster.folder(), state, node))) {
         throw ClusterException.unreachable(
-            "setup cannot run: %s did not listen on {port}, %s, within %s ms.%s"
-                .formatted(node.id(), node.port(), timeoutMillis, cluster.log(node.id()).quote(0)));
+                "setup cannot run: %s did not listen on {port}, %s, within %s ms."
+                    .formatted(Containers.nameOf(state, node.id()), node.port(), timeoutMillis))
+            .quoting(cluster.log(node.id()).lastLines(0));
       }
       if (!Host.of(state).isAlive(node)) {
         return;
@@ -152,13 +154,13 @@ public final class FileCommands {
     }
     if (exitCode.isEmpty()) {
       throw ClusterException.unreachable(
-          "the %s command did not end within %s ms.%s"
-              .formatted(name, timeoutMillis, new NodeLog(log).quote(0)));
+              "the %s command did not end within %s ms.".formatted(name, timeoutMillis))
+          .quoting(new NodeLog(log).lastLines(0));
     }
     if (exitCode.getAsInt() != 0) {
       throw ClusterException.failed(
-          "the %s command failed with exit code %s.%s"
-              .formatted(name, exitCode.getAsInt(), new NodeLog(log).quote(0)));
+              "the %s command failed with exit code %s.".formatted(name, exitCode.getAsInt()))
+          .quoting(new NodeLog(log).lastLines(0));
     }
     return log;
   }

@@ -175,7 +175,7 @@ public final class NodeProcesses {
       if (states.get(node.id()) != RunState.DOWN) {
         if (states.get(node.id()) == RunState.PAUSED) {
           progress.node(
-              node.id(), "is paused and stays so; mqctl resume " + node.id() + " resumes it");
+              node.id(), "is paused and stays so; mqctl resume " + name(node.id()) + " resumes it");
         } else {
           running.add(node);
         }
@@ -258,7 +258,7 @@ public final class NodeProcesses {
     if (hasFailed && givenUp.add(node.id())) {
       progress.note(
           "warning: the optional service %s has failed.%s"
-              .formatted(Containers.nameOf(state, node.id()), output(node.id())));
+              .formatted(name(node.id()), ClusterException.quote(output(node.id()))));
     }
     return givenUp.contains(node.id());
   }
@@ -273,7 +273,8 @@ public final class NodeProcesses {
 
   private boolean answers(ClusterState state, AdminClient admin, NodeRecord node) {
     if (!host.isAlive(node)) {
-      throw ClusterException.failed(node.id() + " exited during startup." + output(node.id()));
+      throw ClusterException.failed(name(node.id()) + " exited during startup.")
+          .quoting(output(node.id()));
     }
     if (node.servesAdminApi() && !ThisMachine.mayListen(state, node, node.internalPort())) {
       return false; // Cheaper than a failing request while nodes need the CPU to start.
@@ -290,13 +291,15 @@ public final class NodeProcesses {
   }
 
   private ClusterException timedOut(List<NodeRecord> nodes, Set<NodeId> ready, long timeoutMillis) {
-    String late =
+    List<ClusterException> late =
         nodes.stream()
             .map(NodeRecord::id)
             .filter(id -> !ready.contains(id))
-            .map(id -> id + " did not answer within " + timeoutMillis + " ms." + output(id) + "\n")
-            .reduce("", String::concat)
-            .stripTrailing();
+            .map(id ->
+                ClusterException.unreachable(
+                        name(id) + " did not answer within " + timeoutMillis + " ms.")
+                    .quoting(output(id)))
+            .toList();
     if (!late.isEmpty()) {
       String hint = "\nIn a sandbox, a server must listen on {ip} or 0.0.0.0, not on localhost.";
       boolean assumesApi =
@@ -304,11 +307,12 @@ public final class NodeProcesses {
       String assumption =
           "\nThe cluster file has neither client nor ready, so mqctl has asked for GET /status of"
               + " the RRMQ API. For a server with another protocol, add one of these fields.";
-      return ClusterException.unreachable(
-          late
-              + (assumesApi ? assumption : "")
-              + (cluster.state().isSandboxed() ? hint : "")
-              + "\nUnless the cluster is temporary, its nodes keep running; see mqctl status.");
+      return late.getFirst()
+          .withMessage(
+              String.join("\n", late.stream().map(ClusterException::getMessage).toList())
+                  + (assumesApi ? assumption : "")
+                  + (cluster.state().isSandboxed() ? hint : "")
+                  + "\nUnless the cluster is temporary, its nodes keep running; see mqctl status.");
     }
     boolean isMqnode = cluster.state().kind().isMqnode();
     return ClusterException.unreachable(
@@ -319,8 +323,12 @@ public final class NodeProcesses {
   }
 
   /** The node's own error message. */
-  private String output(NodeId node) {
-    return cluster.log(node).quote(logOffsets.getOrDefault(node, 0L));
+  private List<String> output(NodeId node) {
+    return cluster.log(node).lastLines(logOffsets.getOrDefault(node, 0L));
+  }
+
+  private String name(NodeId node) {
+    return Containers.nameOf(cluster.layout(), node);
   }
 
   /**
@@ -378,7 +386,7 @@ public final class NodeProcesses {
         actions.record("kill", List.of(node.id()));
         host.runner().signal(node, Signal.KILL);
         awaitKilled(node);
-        progress.note(node.id() + " did not stop in time and was killed.");
+        progress.note(name(node.id()) + " did not stop in time and was killed.");
       }
     }
     ClusterState state = cluster.state();
@@ -455,7 +463,7 @@ public final class NodeProcesses {
 
   private void awaitKilled(NodeRecord node) {
     if (!host.runner().awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
-      throw ClusterException.failed(node.id() + " is still alive after SIGKILL.");
+      throw ClusterException.failed(name(node.id()) + " is still alive after SIGKILL.");
     }
   }
 
@@ -473,13 +481,13 @@ public final class NodeProcesses {
       } catch (IOException e) {
         actions.outcome(node.id(), "has not confirmed the power loss");
         throw ClusterException.failed(
-            "cannot simulate a power loss of " + node.id() + ": it " + e.getMessage() + ".");
+            "cannot simulate a power loss of " + name(node.id()) + ": it " + e.getMessage() + ".");
       }
     }
     for (NodeRecord node : running) {
       if (seesProcesses && !host.runner().awaitEnd(node, KILL_TIMEOUT_MILLIS)) {
         throw ClusterException.failed(
-            node.id() + " still runs after a simulated power loss; is it paused?");
+            name(node.id()) + " still runs after a simulated power loss; is it paused?");
       }
     }
     return ids(running);

@@ -231,7 +231,7 @@ public final class Search implements AutoCloseable {
       case Worker.End.Ran(Result result) ->
           narrator.ran(job, result, loop.observe(job, result, report.millis()), loop.progress());
       case Worker.End.Failed(ClusterException problem) -> {
-        Observations.FailedStart start = folder.keep(problem.getMessage(), job.isSupervised());
+        Observations.FailedStart start = folder.keep(problem, job.isSupervised());
         if (!loop.notStarted(job, start, report.millis())) {
           if (problem.kind() == ClusterException.Kind.USAGE && loop.progress().pace().isEmpty()) {
             throw problem;

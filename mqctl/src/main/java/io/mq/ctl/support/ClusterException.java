@@ -1,5 +1,7 @@
 package io.mq.ctl.support;
 
+import java.util.List;
+
 /** An operation has failed. The message is for the user and says what to do. */
 public final class ClusterException extends RuntimeException {
 
@@ -16,11 +18,19 @@ public final class ClusterException extends RuntimeException {
   }
 
   private final Kind kind;
+  private final String problem;
+  private final transient List<String> output;
   private boolean hasProcessExited;
 
   private ClusterException(Kind kind, String message) {
+    this(kind, message, message, List.of());
+  }
+
+  private ClusterException(Kind kind, String message, String problem, List<String> output) {
     super(message);
     this.kind = kind;
+    this.problem = problem;
+    this.output = output;
   }
 
   /** The request was wrong. */
@@ -54,8 +64,34 @@ public final class ClusterException extends RuntimeException {
     return hasProcessExited;
   }
 
+  /** Returns the same failure, followed by the last lines of the program that it is about. */
+  public ClusterException quoting(List<String> lines) {
+    return with(getMessage() + quote(lines), lines);
+  }
+
+  /** Returns a sentence with the last lines of a program, for the end of a message. */
+  public static String quote(List<String> lines) {
+    return lines.isEmpty()
+        ? " It printed nothing."
+        : " Its output:\n  " + String.join("\n  ", lines);
+  }
+
+  /** Returns what has failed, without the output and the advice that were added to the message. */
+  public String problem() {
+    return problem;
+  }
+
+  /** Returns the lines of a program that the message quotes. */
+  public List<String> output() {
+    return output;
+  }
+
   public ClusterException withMessage(String message) {
-    ClusterException reworded = new ClusterException(kind, message);
+    return with(message, output);
+  }
+
+  private ClusterException with(String message, List<String> lines) {
+    ClusterException reworded = new ClusterException(kind, message, problem, lines);
     reworded.hasProcessExited = hasProcessExited;
     reworded.setStackTrace(getStackTrace());
     return reworded;

@@ -20,7 +20,7 @@ public final class Findings {
   public static final String EARLY_READER = "early-";
 
   private final List<Violation> violations = new ArrayList<>();
-  private final List<String> undecided = new ArrayList<>();
+  private final List<Sentence> undecided = new ArrayList<>();
   private final CheckSettings settings;
   private Accounting accounting = Accounting.ofLost(0);
   private final Map<String, Object> details = new LinkedHashMap<>();
@@ -72,8 +72,13 @@ public final class Findings {
   }
 
   /** Adds a reason why the verdict cannot be OK. */
-  public void undecided(String reason) {
+  public void undecided(Sentence reason) {
     undecided.add(reason);
+  }
+
+  /** Does the same with one that names no node. */
+  public void undecided(String reason) {
+    undecided(Sentence.data(reason));
   }
 
   /**

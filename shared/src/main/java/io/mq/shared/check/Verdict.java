@@ -14,7 +14,13 @@ public sealed interface Verdict {
   record Violated(Violation violation) implements Verdict {}
 
   /** No violation was found, but not enough was checked. */
-  record Undecided(String why) implements Verdict {}
+  record Undecided(Sentence why) implements Verdict {
+
+    /** Takes a reason that names no node. */
+    public Undecided(String why) {
+      this(Sentence.data(why));
+    }
+  }
 
   /** Returns OK, VIOLATION or UNDECIDED. */
   default String name() {
@@ -31,7 +37,7 @@ public sealed interface Verdict {
       case Ok(int operations, String promise) -> operations + " operations, " + promise;
       case Violated(Violation violation) ->
           violation.kind() + " in " + violation.place() + ": " + violation.explanation();
-      case Undecided(String why) -> why;
+      case Undecided(Sentence why) -> why.toString();
     };
   }
 

@@ -11,7 +11,6 @@ import io.mq.ctl.cluster.fault.Machines;
 import io.mq.ctl.cluster.fault.Tells;
 import io.mq.ctl.os.sidecar.Conversation;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.id.NodeId;
@@ -161,8 +160,7 @@ final class MachineFaults {
         new ArrayList<>(named.isEmpty() ? callers(late, 0, target) : target.select(named));
     others.removeAll(late);
     if (others.isEmpty()) {
-      throw ClusterException.failed(
-          "no other node has connected to " + NodeNames.join(" ", late) + ".");
+      throw ClusterException.failed("no other node has connected to " + target.names(late) + ".");
     }
     List<NodeId> starting = target.stop(others, false);
     Injected begun = begin(outage, fault, late, target);

@@ -48,7 +48,7 @@ public record PlannedFault(
       try {
         return new Trigger(text.strip(), Condition.parse(text));
       } catch (ClusterException e) {
-        throw new ConfigException(e.getMessage().replaceFirst("[.]$", ""));
+        throw new ConfigException(e.getMessage());
       }
     }
   }
@@ -94,6 +94,11 @@ public record PlannedFault(
 
   /** Returns a short form for people. */
   public String describe() {
-    return name + " " + nodes + (settings.written().isEmpty() ? "" : " " + settings.written());
+    return describe(nodes);
+  }
+
+  /** Does the same with other words for its nodes. */
+  public String describe(String victims) {
+    return name + " " + victims + (settings.written().isEmpty() ? "" : " " + settings.written());
   }
 }

@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** What faults act on: the system under test and its clients. For one thread. */
 public final class Target {
@@ -96,6 +97,16 @@ public final class Target {
   /** Returns the current nodes, without those that are spared. */
   public List<NodeId> all() {
     return system.targets();
+  }
+
+  /** Returns the names by which users know some nodes, with blanks between them. */
+  public String names(Collection<NodeId> nodes) {
+    return String.join(" ", nodes.stream().map(system::nameOf).toList());
+  }
+
+  /** Returns the selectors of a fault, with the name of each node in the place of its id. */
+  public String selectors(PlannedFault fault) {
+    return String.join(" ", Stream.of(fault.nodes().split(" ")).map(system.names()::name).toList());
   }
 
   /** Resolves selectors. Without a leader, {@code leader} and {@code follower} select any node. */
@@ -234,7 +245,7 @@ public final class Target {
                 .findFirst()
                 .map(node ->
                     "the server of %s kept running, because it has detached from its command; run it in the foreground"
-                        .formatted(node)));
+                        .formatted(system.nameOf(node))));
   }
 
   /** Returns why a node that was stopped or paused since the last call kept serving, if one did. */

@@ -31,6 +31,7 @@ public final class EvidenceFile {
     String text = new String(Files.readAllBytes(folder.evidence()), UTF_8);
     List<String> lines = text.substring(0, text.lastIndexOf('\n') + 1).lines().toList();
     long version = VERSION;
+    OldEvidence old = new OldEvidence();
     for (int i = 0; i < lines.size(); i++) {
       try {
         JsonObject line = Json.parse(lines.get(i));
@@ -40,7 +41,7 @@ public final class EvidenceFile {
             throw ClusterException.usage(
                 folder.evidence() + " was written by a later release; check it with that one.");
           }
-        } else if (version == VERSION || OldEvidence.convert(line)) {
+        } else if (version == VERSION || old.convert(line)) {
           evidence.add(line);
         }
       } catch (JsonException e) {

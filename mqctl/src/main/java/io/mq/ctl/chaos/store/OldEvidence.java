@@ -4,10 +4,13 @@ import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Frame;
+import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.Renamer;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -21,12 +24,30 @@ final class OldEvidence {
 
   private static final Pattern SUBJECT = Pattern.compile("(?s)(n[0-9]+) (.*)");
 
-  private OldEvidence() {}
+  /** The fields in which those releases told of nodes by their ids, by the type of their line. */
+  private static final Map<String, List<String>> TEXTS =
+      Map.of(
+          "distortion", List.of("reason"),
+          "drain", List.of("problem"),
+          "fault-missed", List.of("reason"),
+          "fault-outcome", List.of("problem", "escape"),
+          "managed-disks", List.of("problem"),
+          "unknown-clocks", List.of("problem"));
+
+  /** A run saves the names of its nodes before anything that concerns them. */
+  private final Map<String, String> names = new HashMap<>();
 
   /** Adds what a line lacks. Returns false if the line is to be left out. */
-  static boolean convert(JsonObject line) throws JsonException {
+  boolean convert(JsonObject line) throws JsonException {
     Map<String, Object> fields = line.fields();
+    rename(line, TEXTS.getOrDefault(line.text(Evidence.TYPE), List.of()));
     switch (line.text(Evidence.TYPE)) {
+      case "name" -> names.put(line.text("node"), line.text("name"));
+      case "fault-outcome" -> {
+        if (line.has("traffic")) {
+          rename(line.object("traffic"), List.of("doubt"));
+        }
+      }
       case "breach" -> supply(line, "sentence", Sentence.data(line.text("explanation")));
       case "healed" -> {
         String problem = line.object("recovery").text("problem");
@@ -51,6 +72,14 @@ final class OldEvidence {
       default -> {}
     }
     return true;
+  }
+
+  private void rename(JsonObject json, List<String> texts) {
+    for (String field : texts) {
+      if (json.fields().get(field) instanceof String text) {
+        json.fields().put(field, new Renamer(new NodeNames(names)).in(text));
+      }
+    }
   }
 
   private static void supply(JsonObject json, String field, Record value) throws JsonException {

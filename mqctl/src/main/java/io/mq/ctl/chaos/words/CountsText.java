@@ -86,7 +86,7 @@ public record CountsText(RunVerdict verdict, Wording wording) {
     return wording.fault(fault)
         + " "
         + fault.describeTraffic().orElseThrow()
-        + fault.doubt().map(doubt -> ", but " + wording.recorded(doubt)).orElse("");
+        + fault.doubt().map(doubt -> ", but " + doubt).orElse("");
   }
 
   /** Returns a line for each way in which the user's tests have failed, whatever the verdict. */

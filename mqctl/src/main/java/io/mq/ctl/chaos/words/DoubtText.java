@@ -16,16 +16,16 @@ record DoubtText(Facts facts, Wording wording) {
       case Doubt.Unfinished _ ->
           "the run did not finish, so its evidence is incomplete; its history.jsonl can be checked"
               + " alone";
-      case Doubt.OwnFailure it -> wording.recorded(it.event().reason());
+      case Doubt.OwnFailure it -> it.event().reason();
       case Doubt.UnfaithfulClock it ->
           about(it.node(), "the clock of %s could not be moved faithfully: ", it.problem());
       case Doubt.ForeignEnd it -> foreignEnd(it.exit());
-      case Doubt.Distorted it -> wording.recorded(it.event().reason());
+      case Doubt.Distorted it -> it.event().reason();
       case Doubt.StayedDown it -> stayedDown(it);
       case Doubt.Interrupted it -> it.event().reason();
       case Doubt.UncheckedLogs it -> unchecked(it.lines());
       case Doubt.EscapedServer it -> unproven(it.fault());
-      case Doubt.EndedBeforeFaults it -> wording.recorded(it.checked().reason());
+      case Doubt.EndedBeforeFaults it -> wording.of(it.checked().why());
       case Doubt.RefusedStart it -> refused(it);
       case Doubt.IncompleteLoss it ->
           about(it.node(), "not all unsynced data of %s could be dropped: ", it.problem());
@@ -35,24 +35,27 @@ record DoubtText(Facts facts, Wording wording) {
                   it.recovery().millis(), new FailureText(facts, wording).obstacle(it.recovery()));
       case Doubt.FailedDrain it ->
           InvalidAnswers.describe(facts).map(text -> wording.of(text) + "; ").orElse("")
-              + wording.recorded(it.event().problem());
-      case Doubt.MissedFault it -> wording.recorded(it.event().reason());
-      case Doubt.InconclusiveHistory it -> wording.recorded(it.checked().reason());
+              + it.event().problem();
+      case Doubt.MissedFault it ->
+          it.event().reason()
+              + (it.event().wasArmed()
+                  ? "; mqctl chaos points lists the points of your system"
+                  : "");
+      case Doubt.InconclusiveHistory it -> wording.of(it.checked().why());
       case Doubt.UnexplainedFailure it -> it.failure().question();
       case Doubt.UnprovenFault it -> unproven(it.fault());
       case Doubt.IneffectiveNetwork it ->
           "no network fault had any effect: "
               + (it.fault().traffic().isPresent()
                   ? "no traffic between the nodes met one"
-                  : wording.recorded(it.fault().problem()));
+                  : it.fault().problem());
       case Doubt.IneffectiveFaults _ -> "no fault had any effect, so the run proves nothing";
       case Doubt.UnmetFaults _ -> "no test ran while a fault had an effect";
     };
   }
 
   private String about(Optional<String> node, String opening, String problem) {
-    return node.map(it -> opening.formatted(wording.name(it))).orElse("")
-        + wording.recorded(problem);
+    return node.map(it -> opening.formatted(wording.name(it))).orElse("") + problem;
   }
 
   private String foreignEnd(Exit exit) {
@@ -83,7 +86,7 @@ record DoubtText(Facts facts, Wording wording) {
   }
 
   private String unproven(FaultOutcome fault) {
-    return wording.fault(fault) + " is unproven: " + wording.recorded(fault.doubt().orElseThrow());
+    return wording.fault(fault) + " is unproven: " + fault.doubt().orElseThrow();
   }
 
   private String refused(Doubt.RefusedStart doubt) {

@@ -51,7 +51,7 @@ public record VerdictText(RunVerdict verdict, Wording wording) {
   }
 
   private String checked() {
-    return wording.recorded(verdict.history().report().verdict().reason());
+    return verdict.history().report().verdict().reason();
   }
 
   private String remarksOnOk() {

@@ -38,7 +38,7 @@ public record Wording(History history, NodeNames nodeNames, Instant start) {
   }
 
   public String name(String node) {
-    return nodeNames.byNode().getOrDefault(node, node);
+    return nodeNames.name(node);
   }
 
   /** Returns a text such as {@code db, api and worker}. */
@@ -74,7 +74,7 @@ public record Wording(History history, NodeNames nodeNames, Instant start) {
 
   /** Returns the name of a point, which a supervisor has made from a node's request or file. */
   String point(String point) {
-    return shortKeys(nodeNames.in(point));
+    return shortKeys(point);
   }
 
   static String quoted(String line) {
@@ -83,14 +83,6 @@ public record Wording(History history, NodeNames nodeNames, Instant start) {
 
   static String seconds(long nanos) {
     return Math.max(1, Math.round(nanos / 1e9)) + " s";
-  }
-
-  /**
-   * Returns a text that a part of mqctl has recorded with an event, with the names of its nodes.
-   * Saved runs have such texts as plain strings.
-   */
-  public String recorded(String text) {
-    return nodeNames.in(text);
   }
 
   /** Returns a text such as {@code isolate of n1 at 13:29:04.926}. */

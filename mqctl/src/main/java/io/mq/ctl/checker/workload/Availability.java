@@ -106,8 +106,9 @@ public final class Availability {
           List<Operation> failed = requests.stream().filter(o -> isFailure(o, workload)).toList();
           if (failed.size() >= MIN_FAILURES && 4 * failed.size() >= requests.size()) {
             findings.undecided(
-                "%s failed %d of %d requests without any fault%s"
-                    .formatted(node, failed.size(), requests.size(), firstError(failed)));
+                Sentence.of(
+                    "%s failed %d of %d requests without any fault%s",
+                    Sentence.node(node), failed.size(), requests.size(), firstError(failed)));
           }
         });
   }

@@ -1,6 +1,7 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.ctl.checker.workload.Generator.Drained;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.history.Operation.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,7 +63,10 @@ final class FinalReads {
           unread.remove(key);
         } else if (reply.outcome() == Outcome.UNKNOWN) {
           return new Drained(
-              0, "not every node returns %s: %s: %s".formatted(key, reply.node(), reply.error()));
+              0,
+              Sentence.of(
+                  "not every node returns %s: %s: %s",
+                  key, Sentence.node(reply.node()), reply.error()));
         }
       }
       failures.putAll(failed);

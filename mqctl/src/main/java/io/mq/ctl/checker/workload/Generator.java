@@ -1,6 +1,7 @@
 package io.mq.ctl.checker.workload;
 
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Optional;
@@ -82,12 +83,18 @@ public abstract class Generator {
    *
    * @param problem why something could not be read; empty if all was
    */
-  public record Drained(int messages, String problem) {
+  public record Drained(int messages, Sentence problem) {
 
     public static final Drained COMPLETE = new Drained(0, "");
 
+    /** Takes a problem that names no node; empty if there was none. */
+    Drained(int messages, String problem) {
+      this(messages, problem.isEmpty() ? Sentence.EMPTY : Sentence.data(problem));
+    }
+
     Drained plus(Drained other) {
-      return new Drained(messages + other.messages, problem.isEmpty() ? other.problem : problem);
+      return new Drained(
+          messages + other.messages, problem.equals(Sentence.EMPTY) ? other.problem : problem);
     }
   }
 

@@ -6,6 +6,7 @@ import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Findings;
 import io.mq.shared.check.Model.Register;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Operation;
@@ -92,7 +93,7 @@ final class RegisterStart {
 
   private static void adopt(CheckReport report, Findings findings) {
     report.violations().forEach(findings::violation);
-    if (report.verdict() instanceof Verdict.Undecided(String why)) {
+    if (report.verdict() instanceof Verdict.Undecided(Sentence why)) {
       findings.undecided(why);
     }
   }

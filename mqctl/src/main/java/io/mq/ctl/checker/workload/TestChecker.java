@@ -39,7 +39,7 @@ final class TestChecker {
   private static final int MAX_NAMED = 5;
 
   /** Why the run cannot be OK, and the test that shows it, if one does. */
-  private record Doubt(String reason, Optional<Operation> test) {}
+  private record Doubt(Sentence reason, Optional<Operation> test) {}
 
   private final History history;
   private final Findings findings;
@@ -123,7 +123,8 @@ final class TestChecker {
           doubt(
               test,
               activeFaults(test)
-                  + "; if that is why, let it exit with 75, or name its error with --tolerate");
+                  .plus(
+                      "; if that is why, let it exit with 75, or name its error with --tolerate"));
       case FAILED, LOST -> violation(test, "");
       case UNSTARTABLE -> doubt(test, "");
       case UNREACHABLE, REJECTED, HUNG -> {
@@ -133,8 +134,9 @@ final class TestChecker {
           doubt(
               test,
               activeFaults(test)
-                  + "; use --availability 0 if faults may cause that, or"
-                  + " --availability total if they must not");
+                  .plus(
+                      "; use --availability 0 if faults may cause that, or"
+                          + " --availability total if they must not"));
         }
       }
     }
@@ -160,12 +162,21 @@ final class TestChecker {
     return end.isUnavailable() || (backWithin.isPresent() && end == TestEnd.FAILED);
   }
 
-  private String activeFaults(Operation test) {
-    List<String> faults =
+  private Sentence activeFaults(Operation test) {
+    List<Sentence> faults =
         history.faultsDuring(test).stream()
-            .map(fault -> fault.action() + " of " + fault.node())
+            .map(fault ->
+                Sentence.of(
+                    "%s of %s",
+                    fault.action(),
+                    Sentence.nodes(" ", List.of(String.valueOf(fault.node()).split(" ")))))
             .toList();
-    return faults.isEmpty() ? " after a fault" : " during " + Excerpt.some(faults, MAX_NAMED);
+    if (faults.isEmpty()) {
+      return Sentence.of(" after a fault");
+    }
+    int named = Math.min(MAX_NAMED, faults.size());
+    Sentence first = Sentence.of(" during %s", Sentence.join(", ", faults.subList(0, named)));
+    return named == faults.size() ? first : first.plus(" and %d more", faults.size() - named);
   }
 
   private void checkAfter(Operation test) {
@@ -257,11 +268,15 @@ final class TestChecker {
   }
 
   private void doubt(Operation test, String more) {
-    doubts.add(new Doubt(says(test) + more, Optional.of(test)));
+    doubt(test, Sentence.data(more));
+  }
+
+  private void doubt(Operation test, Sentence more) {
+    doubts.add(new Doubt(Sentence.of("%s%s", says(test), more), Optional.of(test)));
   }
 
   private void doubt(String reason) {
-    doubts.add(new Doubt(reason, Optional.empty()));
+    doubts.add(new Doubt(Sentence.data(reason), Optional.empty()));
   }
 
   private static String says(Operation test) {

@@ -24,6 +24,7 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Progress;
+import io.mq.ctl.support.Renamer;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.text.Suggestions;
@@ -45,7 +46,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   /** How long nodes have to stop before they are killed. */
   protected static final long STOP_MILLIS = 8_000;
 
-  private static final NodeNames NO_NAMES = new NodeNames(Map.of());
+  private static final Renamer NO_NAMES = new Renamer(NodeNames.NONE);
 
   @Spec protected CommandSpec spec;
 
@@ -55,7 +56,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   private boolean needsDefaultCluster;
 
   /** Those of the cluster that the command has opened. All its errors and notes use them. */
-  private NodeNames nodeNames = NO_NAMES;
+  private Renamer renamer = NO_NAMES;
 
   private Optional<ClusterFolder> opened = Optional.empty();
   private volatile Optional<WaitNotice> notice = Optional.empty();
@@ -70,7 +71,7 @@ public abstract class BaseCommand implements Callable<Integer> {
     style = null;
     hasConfirmedFaults = false;
     needsDefaultCluster = false;
-    nodeNames = NO_NAMES;
+    renamer = NO_NAMES;
     opened = Optional.empty();
     boolean outerConsent = context().consents();
     context().setConsent(outerConsent || root().yes);
@@ -86,7 +87,7 @@ public abstract class BaseCommand implements Callable<Integer> {
     } catch (ClusterException e) {
       endWait();
       ClusterException explained = withCause(e);
-      throw nodeNames.in(explained.withMessage(advising(explained.getMessage())));
+      throw explained.withMessage(renamer.inMessage(advising(explained.getMessage())));
     } finally {
       endWait();
       context().setConsent(outerConsent);
@@ -336,7 +337,7 @@ public abstract class BaseCommand implements Callable<Integer> {
   private void say(String message) {
     endWait();
     out().flush(); // A terminal shows both streams.
-    err().println(forAudience(Style.escaped(nodeNames.inMessage(advising(message)))));
+    err().println(forAudience(Style.escaped(renamer.inMessage(advising(message)))));
     err().flush();
   }
 
@@ -390,6 +391,13 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   /** Returns the cluster that the command applies to. */
   public Cluster cluster() {
+    Cluster cluster = clusterOfRun();
+    renamer = new Renamer(Containers.names(cluster.folder()));
+    return cluster;
+  }
+
+  /** Does the same for a chaos run, whose messages already name the nodes as users know them. */
+  public Cluster clusterOfRun() {
     if (clusterName().isEmpty()) {
       needsDefaultCluster = true;
       forgetMissingCluster();
@@ -404,7 +412,6 @@ public abstract class BaseCommand implements Callable<Integer> {
     cluster.confirmSignalsWith(this::confirmFaults);
     cluster.showElectionsWith(() -> beginWait(cluster, "a leader"), this::endWait);
     opened = Optional.of(cluster.folder());
-    nodeNames = Containers.names(cluster.folder());
     return cluster;
   }
 

@@ -88,7 +88,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler, IParamete
       case RequestException e -> e.getMessage();
       case ScriptException e -> e.getMessage();
       case ParameterException e -> UsageErrors.describe(e);
-      case ConfigException e -> e.getMessage() + (e.getMessage().endsWith("?") ? "" : ".");
+      case ConfigException e -> e.getMessage() + (e.getMessage().matches("(?s).*[.?]") ? "" : ".");
       case NoSuchFileException e -> e.getMessage() + " does not exist.";
       case InvalidPathException e -> "invalid file name: " + e.getMessage() + ".";
       // The message of each of these is nothing but the name of the file.

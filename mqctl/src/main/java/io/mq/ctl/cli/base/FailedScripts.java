@@ -42,7 +42,7 @@ record FailedScripts(Path parent) {
       past.events().stream()
           .filter(new Digest(words)::shows)
           .forEach(event -> text.append(words.margin(event) + words.text(event) + "\n"));
-      past.gaps().forEach(gap -> text.append(words.names().in(gap)).append('\n'));
+      past.gaps().forEach(gap -> text.append(words.renamer().in(gap)).append('\n'));
     }
     ClusterFolder.writePrivately(folder.resolve("events.txt"), text.toString());
     dropOldest();

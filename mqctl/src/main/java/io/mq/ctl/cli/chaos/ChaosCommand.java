@@ -56,8 +56,8 @@ public final class ChaosCommand extends CommandGroup {
   /** Returns a launcher for trials like this one, if the user consents to their faults. */
   static ChaosLauncher launcher(BaseCommand command, Trial trial) {
     if (!trial.system().isTemporary()) {
-      command.confirmFaults(command.cluster());
+      command.confirmFaults(command.clusterOfRun());
     }
-    return new ChaosLauncher(command.context().clusters(), command::cluster);
+    return new ChaosLauncher(command.context().clusters(), command::clusterOfRun);
   }
 }

@@ -141,7 +141,7 @@ final class Frame {
     line.append(snapshot.cluster(), BOLD).append("   ");
     if (words.hasRoles()) {
       String leads = leader.map(Vocabulary::leads).orElse("there is no leader");
-      line.append(words.names().in(leads), leader.isPresent() ? GREEN : RED).append("   ");
+      line.append(words.renamer().in(leads), leader.isPresent() ? GREEN : RED).append("   ");
     }
     line.append(up + " of " + nodes.size() + " nodes up   " + snapshot.clock());
     return line.toAttributedString();
@@ -336,7 +336,7 @@ final class Frame {
       keys = keys.subList(1, keys.size());
     }
     return List.of(
-        new AttributedString(printable(words.names().in(snapshot.message())), BOLD),
+        new AttributedString(printable(words.renamer().in(snapshot.message())), BOLD),
         new AttributedString(String.join("  ", keys), DIM));
   }
 

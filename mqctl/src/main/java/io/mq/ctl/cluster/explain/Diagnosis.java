@@ -57,7 +57,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
     Diagnosis found =
         words.hasElections(health) ? reasoning.conclude() : reasoning.describe(words.hasRoles());
     return new Diagnosis(
-        found.serves, words.names().in(found.verdict), words.names().in(found.reasons));
+        found.serves, words.renamer().in(found.verdict), words.renamer().in(found.reasons));
   }
 
   /** Returns a diagnosis of a few short sentences, for an error or a note on a wait. */
@@ -79,7 +79,7 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
       all.add(
           "The fault \"%s\" ends in %s; mqctl heal clears it."
               .formatted(
-                  words.names().in(fault.text()), Durations.readable(fault.remainingMillis())));
+                  words.renamer().in(fault.text()), Durations.readable(fault.remainingMillis())));
     }
     return new Diagnosis(serves, verdict, all);
   }

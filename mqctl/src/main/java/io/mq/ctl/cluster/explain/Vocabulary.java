@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.NodeNames;
+import io.mq.ctl.support.Renamer;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
 import java.time.Instant;
@@ -40,7 +41,12 @@ public record Vocabulary(NodeNames names, boolean hasRoles, boolean hasQueues) {
 
   /** Returns the name of a node's service, or else its id. */
   public String name(String node) {
-    return names.byNode().getOrDefault(node, node);
+    return names.name(node);
+  }
+
+  /** Returns what puts those names into a finished text. */
+  public Renamer renamer() {
+    return new Renamer(names);
   }
 
   /** Returns the length of the longest name, and at least that of {@code n10}. */
@@ -76,7 +82,7 @@ public record Vocabulary(NodeNames names, boolean hasRoles, boolean hasQueues) {
   /** Returns the text of an event for people. */
   public String text(NodeEvent event) {
     if (!event.type().equals("role") || event.role() == null) {
-      return names.in(event.text());
+      return renamer().in(event.text());
     }
     if (!hasQueues) {
       // A poll has found this role, which the node may have had for long.

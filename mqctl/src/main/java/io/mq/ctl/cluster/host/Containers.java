@@ -322,7 +322,8 @@ public record Containers(ClusterFolder folder, ClusterState state) {
     try {
       new ContainerSettings(this, state, node).write();
     } catch (IOException e) {
-      throw ClusterException.failed("cannot prepare the container of " + node + ": " + e + ".");
+      throw ClusterException.failed(
+          "cannot prepare the container of " + nameOf(state, node) + ": " + e + ".");
     }
   }
 

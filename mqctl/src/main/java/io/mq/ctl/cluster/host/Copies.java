@@ -63,7 +63,7 @@ public record Copies(ClusterFolder folder, ClusterState state, Path data) {
           if (copies.isChanged(input.getKey())) {
             return Optional.of(
                 "%s changed its copy of %s, so it may have started with your data; write {data}/%s in the command for an empty one, or name it in copies"
-                    .formatted(node, input.getValue(), input.getKey()));
+                    .formatted(Containers.nameOf(state, node), input.getValue(), input.getKey()));
           }
         }
       }

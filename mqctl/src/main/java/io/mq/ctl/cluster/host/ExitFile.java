@@ -112,7 +112,8 @@ public record ExitFile(ClusterFolder folder, NodeId node) {
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException e) {
-      throw ClusterException.failed("cannot tell how " + node + " has ended: " + e + ".");
+      throw ClusterException.failed(
+          "cannot tell how " + Containers.nameOf(state, node) + " has ended: " + e + ".");
     }
   }
 

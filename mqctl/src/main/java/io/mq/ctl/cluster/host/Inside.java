@@ -95,7 +95,7 @@ public final class Inside {
         if (!files.isEmpty()) {
           return Optional.of(
               "%s wrote its own copy of %s, which the other nodes did not see; if they must share it, add its folder to writable, and otherwise move it to {data}"
-                  .formatted(node, files.first()));
+                  .formatted(Containers.nameOf(state, node), files.first()));
         }
       }
       return Optional.empty();

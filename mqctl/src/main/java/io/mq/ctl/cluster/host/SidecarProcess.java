@@ -96,7 +96,7 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
       }
       problem = process.isAlive() ? "did not start in time" : "exited during startup";
     }
-    throw ClusterException.failed("the sidecar " + problem + "." + log.quote(offset));
+    throw ClusterException.failed("the sidecar " + problem + ".").quoting(log.lastLines(offset));
   }
 
   private List<String> command(String file) {

@@ -35,7 +35,6 @@ public final class SupervisorClient {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
   private static final int MAX_KEPT_CONNECTIONS = 16;
-  private static final int LOG_LINES = 8;
 
   /** Longer than the supervisor waits for killed processes. */
   private static final int TIMEOUT_MILLIS = 60_000;
@@ -78,13 +77,13 @@ public final class SupervisorClient {
           .map(LocalProcess::identity)
           .orElseThrow(() ->
               ClusterException.exited(
-                  node.id()
-                      + " exited immediately. The end of "
-                      + log
-                      + ":\n  "
-                      + String.join("\n  ", new NodeLog(log).tail(0, LOG_LINES))));
+                      Containers.nameOf(state, node.id())
+                          + " exited immediately; its log is "
+                          + log
+                          + ".")
+                  .quoting(new NodeLog(log).lastLines(0)));
     } catch (IOException e) {
-      throw failed("start", node.id(), e);
+      throw failed("start", state, node.id(), e);
     }
   }
 
@@ -100,7 +99,7 @@ public final class SupervisorClient {
       JsonObject answer = send(state, node, silent("power-loss" + query, told));
       return answer.has("cause") ? Optional.of(answer.as(PowerLoss.class)) : Optional.empty();
     } catch (IOException e) {
-      throw failed("cut the power of", node, e);
+      throw failed("cut the power of", state, node, e);
     }
   }
 
@@ -119,7 +118,10 @@ public final class SupervisorClient {
       ClusterState state, NodeId node, Optional<List<NodeId>> told, boolean closes) {
     var _ =
         require(
-            "unplug", node, () -> send(state, node, silent(closes ? "deafen" : "unplug", told)));
+            "unplug",
+            state,
+            node,
+            () -> send(state, node, silent(closes ? "deafen" : "unplug", told)));
   }
 
   /**
@@ -129,12 +131,15 @@ public final class SupervisorClient {
     HttpRequest request =
         post("stand-in", Json.object("status", status, "owner", ProcessHandle.current().pid()));
     return require(
-        "answer in the place of", node, () -> send(state, node, request).as(FaultEvidence.class));
+        "answer in the place of",
+        state,
+        node,
+        () -> send(state, node, request).as(FaultEvidence.class));
   }
 
   /** Gives a node of a sandbox a new address. */
   public static void move(ClusterState state, NodeId node) {
-    var _ = require("change the address of", node, () -> ask(state, node, "POST", "move"));
+    var _ = require("change the address of", state, node, () -> ask(state, node, "POST", "move"));
   }
 
   /**
@@ -176,20 +181,23 @@ public final class SupervisorClient {
   /** Returns true if traffic between the nodes has passed the proxies, so that faults reach it. */
   public static boolean carriesPeers(ClusterState state) {
     NodeId any = state.nodeIds().getFirst();
-    return require("ask about the peers of", any, () -> ask(state, any, "GET", "peers"))
+    return require("ask about the peers of", state, any, () -> ask(state, any, "GET", "peers"))
         .truth("carried", false);
   }
 
   /** Counts all that a node has written so far as synced. */
   public static void sync(ClusterState state, NodeId node) {
-    var _ = require("sync the disk of", node, () -> ask(state, node, "POST", "sync"));
+    var _ = require("sync the disk of", state, node, () -> ask(state, node, "POST", "sync"));
   }
 
   /** Returns what has happened on a node's disk since a time, in milliseconds since the epoch. */
   public static DiskRecord record(ClusterState state, NodeId node, long sinceMillis) {
     String route = "disk?since=" + sinceMillis;
     return require(
-        "ask about the disk of", node, () -> ask(state, node, "GET", route).as(DiskRecord.class));
+        "ask about the disk of",
+        state,
+        node,
+        () -> ask(state, node, "GET", route).as(DiskRecord.class));
   }
 
   /**
@@ -248,7 +256,7 @@ public final class SupervisorClient {
           ? Optional.of(ask(state, node, "GET", "clock").as(ClockRecord.class))
           : Optional.empty();
     } catch (IOException e) {
-      throw failed("ask about the clock of", node, e);
+      throw failed("ask about the clock of", state, node, e);
     }
   }
 
@@ -305,16 +313,18 @@ public final class SupervisorClient {
   }
 
   /** Makes a call without which an action fails. */
-  private static <T> T require(String action, NodeId node, Call<T> call) {
+  private static <T> T require(String action, ClusterState state, NodeId node, Call<T> call) {
     try {
       return call.make();
     } catch (IOException e) {
-      throw failed(action, node, e);
+      throw failed(action, state, node, e);
     }
   }
 
-  private static ClusterException failed(String action, NodeId node, IOException cause) {
+  private static ClusterException failed(
+      String action, ClusterState state, NodeId node, IOException cause) {
     return ClusterException.failed(
-        "cannot %s %s: the supervisor %s.".formatted(action, node, cause.getMessage()));
+        "cannot %s %s: the supervisor %s."
+            .formatted(action, Containers.nameOf(state, node), cause.getMessage()));
   }
 }

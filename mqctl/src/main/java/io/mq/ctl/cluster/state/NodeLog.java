@@ -40,12 +40,9 @@ public record NodeLog(Path file, Runnable update) {
     }
   }
 
-  /** Returns a sentence with the last lines behind {@code offset}, for the end of an error. */
-  public String quote(long offset) {
-    List<String> lines = tail(offset, QUOTED_LINES);
-    return lines.isEmpty()
-        ? " It printed nothing."
-        : " Its output:\n  " + String.join("\n  ", lines);
+  /** Returns the last lines behind {@code offset}, as many as an error quotes. */
+  public List<String> lastLines(long offset) {
+    return tail(offset, QUOTED_LINES);
   }
 
   /** Returns up to {@code count} last lines behind {@code offset}. */

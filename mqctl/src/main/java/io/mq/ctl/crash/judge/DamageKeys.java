@@ -76,7 +76,7 @@ public final class DamageKeys {
 
   /** Takes the doubt about a command that fails, and returns the team's reason for accepting it. */
   public Optional<String> noteExit(String ending) {
-    return note(new FindingKey(CrashPlan.EXIT_PLACE, List.of(stable(ending))));
+    return note(new FindingKey(CrashPlan.EXIT_PLACE, List.of(StableText.ofFailure(ending))));
   }
 
   private Optional<String> note(FindingKey key) {
@@ -106,7 +106,7 @@ public final class DamageKeys {
           new FindingKey(
               name(damage.file()), failures.isEmpty() ? List.of(what + harm) : failures));
     }
-    String said = stable(process.said()) + harm;
+    String said = StableText.ofFailure(process.said()) + harm;
     List<String> hit = files.tornFiles(run, state.folder());
     if (hit.isEmpty() && Contents.file(clean.first(), state.file()).isPresent()) {
       hit = List.of(state.file());
@@ -126,11 +126,6 @@ public final class DamageKeys {
 
   private String process() {
     return plan.criterion().isCheck() ? "--check" : "--read";
-  }
-
-  /** Returns what a process has said, in the form that entries have. */
-  private static String stable(String text) {
-    return StableText.ofFailure(text.replace("exited with ", "exited with code "));
   }
 
   /** Only a complete test can tell that an entry is stale. */

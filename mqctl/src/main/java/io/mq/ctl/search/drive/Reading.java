@@ -38,6 +38,7 @@ import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
@@ -212,11 +213,7 @@ public final class Reading {
     List<FaultMissed> missed =
         facts.evidence().all(FaultMissed.class).stream()
             .map(it ->
-                new FaultMissed(
-                    it.time(),
-                    origins.get(it.index()),
-                    it.wasArmed(),
-                    words.wording().recorded(it.reason())))
+                new FaultMissed(it.time(), origins.get(it.index()), it.wasArmed(), it.reason()))
             .filter(it ->
                 !moves.get(it.index()).isWhole()
                     || timesBegun(it.index()) < moves.get(it.index()).times())
@@ -284,9 +281,9 @@ public final class Reading {
     }
 
     Optional<String> doubt =
-        facts.history().report().verdict() instanceof Verdict.Undecided(String why)
+        facts.history().report().verdict() instanceof Verdict.Undecided(Sentence why)
                 && layout.load() != Layout.Load.TEMPLATE
-            ? Optional.of(why)
+            ? Optional.of(words.wording().of(why))
             : Optional.empty();
     return isWell() && doubt.isEmpty()
         ? outcome(Outcome.Kind.BACK, "passed", "It has passed without faults.", 0)
@@ -471,7 +468,7 @@ public final class Reading {
       lines.add("start on its data: " + commands.text("data_command"));
     }
     if (!isBrief && commands.has("data_problem")) {
-      lines.add(words.wording().recorded(commands.text("data_problem")));
+      lines.add(commands.text("data_problem"));
     }
     return lines;
   }

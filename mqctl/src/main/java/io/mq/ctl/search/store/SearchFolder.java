@@ -9,6 +9,7 @@ import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.order.Lanes;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.LocalFiles;
@@ -61,6 +62,8 @@ public final class SearchFolder implements Closeable {
 
   /** A search gets its results back if its inputs return to one of so many earlier states. */
   private static final int MAX_UNDONE = 16;
+
+  private static final int MAX_PROBLEM_CHARS = 400;
 
   /** The form of today's state. {@link OldSearch} converts the lower ones. */
   private static final int FORMAT = 4;
@@ -327,28 +330,18 @@ public final class SearchFolder implements Closeable {
     }
   }
 
-  /**
-   * Saves the error of a cluster that has failed, because its logs are removed with it.
-   *
-   * @param message a sentence, and then the indented output of a node
-   */
-  public Observations.FailedStart keep(String message, boolean wasSupervised) throws IOException {
+  /** Saves the error of a cluster that has failed, because its logs are removed with it. */
+  public Observations.FailedStart keep(ClusterException failure, boolean wasSupervised)
+      throws IOException {
     Files.writeString(
         path().resolve(FAILED_STARTS),
-        message + "\n\n",
+        failure.getMessage() + "\n\n",
         StandardOpenOption.CREATE,
         StandardOpenOption.APPEND,
         LinkOption.NOFOLLOW_LINKS);
-    List<String> lines = message.lines().toList();
-    List<String> output =
-        lines.stream()
-            .skip(1)
-            .filter(it -> it.startsWith("  "))
-            .map(it -> it.substring(2))
-            .toList();
     return new Observations.FailedStart(
-        lines.stream().findFirst().orElse("").replaceFirst(" [A-Z][^.]*:$", ""),
-        ErrorCause.ofExit(output).map(it -> Excerpt.of(it.message())).stream().toList(),
+        Excerpt.of(failure.problem(), MAX_PROBLEM_CHARS),
+        ErrorCause.ofExit(failure.output()).map(it -> Excerpt.of(it.message())).stream().toList(),
         FAILED_STARTS,
         wasSupervised,
         1);

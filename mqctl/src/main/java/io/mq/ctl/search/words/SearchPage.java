@@ -91,9 +91,7 @@ record SearchPage(SearchResult summary) {
 
   private String heading(Finding section) {
     return "<h2><b class=\"%s\">%1$s</b> %s</h2>\n"
-        .formatted(
-            section.label(summary.verdict().status()).replace(":", ""),
-            Escape.html(section.reason()));
+        .formatted(section.label(summary.verdict().status()), Escape.html(section.reason()));
   }
 
   private static String link(String text, String folder) {

@@ -80,6 +80,9 @@ final class FailureMatch {
               + " be|equal|[=!]=):?[ <])[0-9]{1,3}(?![\\w]|[-.:,/][0-9#])|(?<= )[0-9]{1,3}(?="
               + " [=!]=)");
 
+  private static final String EXIT = "exited with ";
+  private static final String OLD_EXIT = "exited with code ";
+
   private FailureMatch() {}
 
   static boolean accepts(String written, String failure) {
@@ -87,6 +90,16 @@ final class FailureMatch {
     if (written.equals("STALE READ") && failure.equals("LOST WRITE")) {
       return true;
     }
+    // Their crash tests wrote an exit code in other words in an entry than on the screen.
+    if (written.contains(OLD_EXIT)
+        && failure.contains(EXIT)
+        && acceptsWords(written, failure.replace(EXIT, OLD_EXIT))) {
+      return true;
+    }
+    return acceptsWords(written, failure);
+  }
+
+  private static boolean acceptsWords(String written, String failure) {
     boolean isRelabelled =
         ALSO_ACCEPTED.getOrDefault(label(written), Set.of()).contains(label(failure));
     String line = isRelabelled ? withLabelOf(failure, written) : written;

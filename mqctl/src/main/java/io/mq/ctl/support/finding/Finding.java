@@ -60,12 +60,12 @@ public record Finding(
   /** Returns the word before its reason. Only what decides the verdict begins with the verdict. */
   public String label(Status verdict) {
     if (accepted.isPresent()) {
-      return "Accepted:";
+      return "Accepted";
     }
     if (status == Status.OK && !code.equals(status.name())) {
-      return "Note:";
+      return "Note";
     }
-    return status == verdict ? verdict.name() : "Open:";
+    return status == verdict ? verdict.name() : "Open";
   }
 
   /** Returns all its evidence, its places, and its command. */

@@ -39,7 +39,8 @@ public record ResultText(
       if (lines.size() > before.size() && lines.getLast().startsWith(INDENT)) {
         lines.add("");
       }
-      lines.add(finding.label(verdict) + " " + finding.reason());
+      String label = finding.label(verdict);
+      lines.add(label + (label.equals(verdict.name()) ? " " : ": ") + finding.reason());
       (isVerbose ? finding.details() : brief(finding))
           .forEach(line -> lines.add(line.isEmpty() ? "" : INDENT + line));
     }

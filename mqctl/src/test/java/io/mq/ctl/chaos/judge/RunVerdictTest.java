@@ -10,6 +10,7 @@ import io.mq.ctl.chaos.events.Breach.Kind;
 import io.mq.ctl.chaos.events.ClockEvents;
 import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
@@ -104,6 +105,24 @@ class RunVerdictTest {
       throws IOException {
     finished(1, outcome(kind, traffic, behind), RECOVERED);
     return judge();
+  }
+
+  @Test
+  void a_word_of_the_system_that_looks_like_a_node_is_quoted_as_it_was() throws IOException {
+    String problem = "no node returns k1: error 13: unknown table n1";
+    add(new Course.Name(0, "n1", "db"));
+    add(new Course.Drain(1_000, 0, problem));
+
+    assertEquals(problem, judge().reason());
+  }
+
+  @Test
+  void a_fault_whose_point_did_not_come_says_how_to_list_the_points() throws IOException {
+    String reason =
+        "kill of db before \"request on 5432\" never struck, because the point did not come";
+    add(new Cued.FaultMissed(30, 0, true, reason));
+
+    assertEquals(reason + "; mqctl chaos points lists the points of your system", judge().reason());
   }
 
   @Test

@@ -54,6 +54,24 @@ class OldEvidenceTest {
   }
 
   @Test
+  void an_old_reason_gets_the_names_of_its_services_but_keeps_what_it_quotes() throws IOException {
+    Evidence saved =
+        old(
+            """
+            {"type":"name","time":0,"node":"n2","name":"db"}
+            {"type":"fault-missed","time":4,"index":0,"wasArmed":true,"reason":"kill of n2 before \\"sync n2\\" never struck"}
+            {"type":"drain","time":5,"messages":0,"problem":"not every node returns k1: n2: refused"}
+            """);
+
+    assertEquals(
+        "kill of db before \"sync n2\" never struck",
+        saved.last(Cued.FaultMissed.class).orElseThrow().reason());
+    assertEquals(
+        "not every node returns k1: db: refused",
+        saved.last(Course.Drain.class).orElseThrow().problem());
+  }
+
+  @Test
   void an_old_recovery_waited_for_the_node_with_which_its_problem_begins() throws IOException {
     assertEquals(Optional.of("n2"), nodeOfOld("n2 does not answer"));
     assertEquals(Optional.empty(), nodeOfOld("the voters are n1 n2"));

@@ -38,7 +38,8 @@ class FinalReadsTest {
   private String problemOf(IntFunction<Session> nodes) throws InterruptedException {
     return new FinalReads(10_000, () -> TimeUnit.SECONDS.toNanos(seconds))
         .readAll(Call.named("read"), List.of("k1"), 5, nodes)
-        .problem();
+        .problem()
+        .toString();
   }
 
   @Test

@@ -115,7 +115,7 @@ class SetAndBankTest {
       generator.operate(client, random);
     }
 
-    assertEquals("", generator.drain(_ -> client, 0).problem());
+    assertEquals(Generator.Drained.COMPLETE, generator.drain(_ -> client, 0));
     assertEquals(Map.of("g-set", 2, "s2-g-set", 2, "s3-g-set", 2), finalReads);
   }
 

@@ -10,11 +10,13 @@ import io.mq.ctl.search.Models;
 import io.mq.ctl.search.SimulatedSearch;
 import io.mq.ctl.search.Stories;
 import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.store.InputList.Source;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -60,6 +62,24 @@ class SearchFolderTest {
         false,
         new SearchFolder.Call(inputs, model.layout(), options, accepted, (_, _) -> false),
         said::add);
+  }
+
+  @Test
+  void a_failed_start_is_told_by_its_problem_and_by_the_cause_in_its_output() throws IOException {
+    ClusterException quoting =
+        ClusterException.failed("db exited during startup.")
+            .quoting(List.of("starting", "KeyError: 'PORT'"));
+    ClusterException failure =
+        quoting.withMessage(quoting.getMessage() + "\nTo see more:\n  mqctl logs db");
+
+    try (SearchFolder folder = open(Stories.soundShop(), options("", ""), INPUTS)) {
+      Observations.FailedStart start = folder.keep(failure, false);
+
+      assertEquals("db exited during startup.", start.problem());
+      assertEquals(List.of("KeyError: 'PORT'"), start.output());
+      assertEquals(
+          failure.getMessage(), Files.readString(folder.path().resolve(start.file())).strip());
+    }
   }
 
   private static void assertHasNoResults(Saved saved) {
@@ -311,7 +331,9 @@ class SearchFolderTest {
         search.verdict());
     String screen = String.join("\n", search.result().lines(false));
     assertTrue(
-        screen.contains("at 13 of 17 points (single requests or file operations), in 16 trials."),
+        screen.contains(
+            "at 13 of 17 points (single requests or file operations), in 16 trials; 4 without a"
+                + " result so far."),
         screen);
     assertTrue(search.call(HOURS).progress().isFinished());
     for (SimulatedSearch.Running each : search.jobs) {
@@ -327,7 +349,9 @@ class SearchFolderTest {
 
     String screen = String.join("\n", search.result().lines(false));
     assertTrue(
-        screen.contains("at 1 of 15 points (single requests or file operations), in 3 trials."),
+        screen.contains(
+            "at 1 of 15 points (single requests or file operations), in 3 trials; 14 without a"
+                + " result so far."),
         screen);
     assertTrue(search.call(HOURS).progress().isFinished());
     assertEquals(List.of("n1", "back in 1 s (12)", "back in 1 s"), Stories.column(search, 0));

@@ -360,6 +360,16 @@ class AcceptedFindingsTest {
   }
 
   @Test
+  void an_entry_with_the_earlier_words_for_an_exit_accepts_only_that_code() throws Exception {
+    AcceptedFindings file = accepting("kill: --read: --read exited with code 1: KeyError");
+
+    assertTrue(
+        file.reason(key("db:kill", "kill: --read: --read exited with 1: KeyError")).isPresent());
+    assertTrue(
+        file.reason(key("db:kill", "kill: --read: --read exited with 2: KeyError")).isEmpty());
+  }
+
+  @Test
   void an_entry_with_a_place_accepts_its_message_only_there() throws Exception {
     AcceptedFindings file = accepting("NOT BACK: KeyError: 7 [in shop.py:pay]");
 

@@ -170,7 +170,10 @@ public final class WorkloadDriver implements Driver {
     if (recovery.isServing()) {
       run.log().accept("reading what is left");
       Drained drained = drain(recovery);
-      run.evidence().add(new Course.Drain(clock.nanos(), drained.messages(), drained.problem()));
+      run.evidence()
+          .add(
+              new Course.Drain(
+                  clock.nanos(), drained.messages(), system.names().render(drained.problem())));
     }
     earlierClients += system.nodes().size();
   }

@@ -77,14 +77,6 @@ public final class Testbed implements AutoCloseable {
   }
 
   public RunResult run(Trial trial, Use use, Consumer<String> log) throws IOException {
-    try {
-      return recordAndJudge(trial, use, log);
-    } catch (ClusterException e) {
-      throw cluster.map(it -> Containers.names(it.folder()).in(e)).orElse(e);
-    }
-  }
-
-  private RunResult recordAndJudge(Trial trial, Use use, Consumer<String> log) throws IOException {
     if (use.countsPoints()) {
       system.points().ifPresent(NodePoints::count);
     }

@@ -440,7 +440,7 @@ public final class Nemesis {
         "%s of %s%s %s"
             .formatted(
                 plan.name(),
-                plan.nodes(),
+                target.selectors(plan),
                 plan.cue().aim().map(aim -> before(aim.point().text())).orElse(""),
                 why);
     agenda.ended(item, clock.millis());
@@ -468,7 +468,7 @@ public final class Nemesis {
       spans.put(beganNanos, new Span(plan.kind(), injected.victims(), beganNanos, Long.MAX_VALUE));
       String nodes = NodeNames.join(" ", injected.victims());
       if (injected.victims().isEmpty()) {
-        log.accept(plan.describe() + " had no effect");
+        log.accept(plan.describe(target.selectors(plan)) + " had no effect");
         fail(item, beganNanos, "");
         return;
       }
@@ -477,7 +477,8 @@ public final class Nemesis {
       evidence.add(new FaultInjected(beganNanos, injected.details(), point));
       boolean isEarly = starting.containsAll(injected.victims());
       target.takeEscape().ifPresent(escape -> escapes.put(op, escape));
-      log.accept(plan.name() + ": " + nodes + " " + detail);
+      String named = injected.details().describe(target.system().names()::name) + before(point);
+      log.accept(plan.name() + ": " + target.names(injected.victims()) + " " + named);
       agenda.begun(item, injected.victims(), clock.millis());
       if (item.isCued()) {
         evidence.add(
@@ -495,7 +496,7 @@ public final class Nemesis {
       active.add(
           new Active(item, aimed, injected, op, endMillis, false, beganNanos, behind, isEarly));
     } catch (ClusterException e) {
-      log.accept(plan.describe() + " failed: " + e.getMessage());
+      log.accept(plan.describe(target.selectors(plan)) + " failed: " + e.getMessage());
       fail(item, beganNanos, e.getMessage());
     }
   }
@@ -519,6 +520,7 @@ public final class Nemesis {
       miss(ended.item(), false, "struck late, because mqctl did not get to run");
     }
     String nodes = NodeNames.join(" ", ended.injected().victims());
+    String names = target.names(ended.injected().victims());
     target.takeEscape().ifPresent(escape -> escapes.putIfAbsent(ended.op(), escape));
     Optional<FaultEvidence> traffic = ended.injected().evidence().get();
     boolean wasEarly = ended.wereAllStarting() && traffic.isEmpty();
@@ -530,7 +532,7 @@ public final class Nemesis {
             ended.injected().hasActed().getAsBoolean()
                 ? NodeNames.ids(ended.injected().victims())
                 : List.of(),
-            wasEarly ? nodes + " did not serve yet after a restart" : "",
+            wasEarly ? names + " did not serve yet after a restart" : "",
             traffic,
             NodeNames.ids(ended.behind()),
             escapes.getOrDefault(ended.op(), ""));
@@ -538,7 +540,7 @@ public final class Nemesis {
         "ended" + problem + result.describeTraffic().map(text -> "; it " + text).orElse("");
     recorder.endFault(clock.nanos(), ended.op(), plan.name(), end, nodes);
     if (plan.forMillis() > 0 || !problem.isEmpty()) {
-      log.accept(plan.name() + " of " + nodes + " " + end);
+      log.accept(plan.name() + " of " + names + " " + end);
     }
     add(result);
   }

@@ -8,7 +8,6 @@ import io.mq.ctl.chaos.drive.nemesis.StormSteps.Missed;
 import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.cluster.admin.NodeStatus;
-import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
@@ -134,7 +133,7 @@ final class RandomStorm {
       case NEW_LEADER -> {
         depose();
         yield awaitLeader()
-            ? new Occasion(leader, "just after " + leader + " was elected")
+            ? new Occasion(leader, "just after " + name(leader) + " was elected")
             : new Occasion(leader, "while no new leader was seen");
       }
       case CATCH_UP -> {
@@ -168,7 +167,7 @@ final class RandomStorm {
                             || it.isCandidate()
                             || (it.term() == 0 && it.claimsToLead()))
                     .map(NodeStatus::id))
-        .map(it -> new Occasion(it, "just after " + it + " entered an election"))
+        .map(it -> new Occasion(it, "just after " + name(it) + " entered an election"))
         .orElse(new Occasion(leader, "while no election was seen"));
   }
 
@@ -208,7 +207,7 @@ final class RandomStorm {
     steps.note(
         round,
         "delay from %s to %s, so that messages arrive one election late"
-            .formatted(order.get(0), order.get(1)));
+            .formatted(name(order.get(0)), name(order.get(1))));
     var _ = election();
     // If the election needs the late link, it goes through several terms by itself.
     boolean hasWinner = awaitLeader();
@@ -247,7 +246,7 @@ final class RandomStorm {
     steps.sleep(random.nextLong(8 * millis));
     steps.end(slow);
     String words = steps.applied(node) < goal ? "while %s was catching up" : "after %s returned";
-    return new Occasion(node, words.formatted(node));
+    return new Occasion(node, words.formatted(name(node)));
   }
 
   private Occasion catchUp(NodeId node) throws Missed, InterruptedException {
@@ -257,7 +256,10 @@ final class RandomStorm {
         steps.within(
             ELECTIONS * steps.electionMillis(), () -> goal >= 0 && steps.applied(node) >= goal);
     return new Occasion(
-        node, hasCaughtUp ? "just after " + node + " caught up" : "after " + node + " returned");
+        node,
+        hasCaughtUp
+            ? "just after " + name(node) + " caught up"
+            : "after " + name(node) + " returned");
   }
 
   private Occasion newFile(List<NodeId> order) throws Missed, InterruptedException {
@@ -270,7 +272,7 @@ final class RandomStorm {
     return underFullLoad(
             files.isEmpty() ? 0 : FILE_MILLIS,
             () -> files.keySet().stream().filter(it -> files.get(it).hasReplacedOne()))
-        .map(it -> new Occasion(it, "just after " + it + " replaced or removed a file"))
+        .map(it -> new Occasion(it, "just after " + name(it) + " replaced or removed a file"))
         .orElse(new Occasion(leader, "after writes"));
   }
 
@@ -320,8 +322,12 @@ final class RandomStorm {
     return active.getLast();
   }
 
+  private String name(NodeId node) {
+    return target.system().nameOf(node);
+  }
+
   private void note(Active fault, String words) {
-    String victims = NodeNames.join(" ", fault.nodes().stream().sorted().toList());
+    String victims = target.names(fault.nodes().stream().sorted().toList());
     steps.note(round, fault.fault() + " of " + victims + ", " + words);
   }
 

@@ -116,7 +116,10 @@ final class Storm {
   private void randomSteps(NodeId leader, int round) throws Missed, InterruptedException {
     if (steps.electionMillis() == 0) {
       steps.note(
-          round, "partition of the leader " + leader + ", to see how long an election takes");
+          round,
+          "partition of the leader "
+              + target.system().nameOf(leader)
+              + ", to see how long an election takes");
     }
     RandomStorm storm =
         new RandomStorm(

@@ -37,7 +37,6 @@ import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.support.Excerpt;
-import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryRecorder;
@@ -114,8 +113,8 @@ public final class ChaosRun {
         new Target(system, driver.load(), false, new Random(run.seed()), monitor::changeLinks);
     if (run.site().use().keepsData() && system.disks().isPresent()) {
       KeptData data = new KeptData(run.folder());
-      target.beforeStart(
-          nodes -> data.copy(system.disks().orElseThrow()::folderOf, nodes, clock.nanos()));
+      target.beforeStart(nodes ->
+          data.copy(system.disks().orElseThrow()::folderOf, system::nameOf, nodes, clock.nanos()));
     }
     this.nemesis =
         new Nemesis(
@@ -152,7 +151,7 @@ public final class ChaosRun {
       if (!site.isUnharmed()) {
         evidence.add(new Course.EarlierFaults(0));
       }
-      NodeNames names = recordNames(system, evidence);
+      recordNames(system, evidence);
       int comparisons;
       try (HistoryWriter history =
               new HistoryWriter(
@@ -174,7 +173,7 @@ public final class ChaosRun {
                 evidence,
                 () -> monitor.hasProgramFailed() || bugs.hasMatch(),
                 monitor::leadership,
-                timed(log, clock, names));
+                timed(log, clock));
         ChaosRun chaos;
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
@@ -233,19 +232,16 @@ public final class ChaosRun {
     return check;
   }
 
-  private static Consumer<String> timed(Consumer<String> log, RunClock clock, NodeNames names) {
+  private static Consumer<String> timed(Consumer<String> log, RunClock clock) {
     return line ->
-        log.accept(String.format(Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, names.in(line)));
+        log.accept(String.format(Locale.ROOT, "%6.1f s  %s", clock.millis() / 1e3, line));
   }
 
-  private static NodeNames recordNames(SystemUnderTest system, EvidenceLog evidence) {
-    List<Course.Name> names =
-        system.nodes().stream()
-            .map(node -> new Course.Name(0, node.toString(), system.nameOf(node)))
-            .filter(name -> !name.name().equals(name.node()))
-            .toList();
-    names.forEach(evidence::add);
-    return Course.Name.all(names);
+  private static void recordNames(SystemUnderTest system, EvidenceLog evidence) {
+    system.nodes().stream()
+        .map(node -> new Course.Name(0, node.toString(), system.nameOf(node)))
+        .filter(name -> !name.name().equals(name.node()))
+        .forEach(evidence::add);
   }
 
   private static Course.Plan plan(
@@ -396,7 +392,12 @@ public final class ChaosRun {
 
       String success =
           run.trial().driver().tests().isPresent() ? "all nodes are ready" : "recovered";
-      run.log().accept(recovery.succeeded() ? success : "did not recover: " + recovery.problem());
+      run.log()
+          .accept(
+              recovery
+                  .obstacle()
+                  .map(it -> "did not recover: " + system.names().render(it.sentence()))
+                  .orElse(success));
       driver.finish(recovery);
     } catch (InterruptedException e) {
       noteInterrupt("interrupted after the faults were cleared");
@@ -450,7 +451,7 @@ public final class ChaosRun {
         run.log()
             .accept(
                 "not judged: no client has sent %s a %s since the faults"
-                    .formatted(node, String.join(" or ", kinds)));
+                    .formatted(system.nameOf(node), String.join(" or ", kinds)));
       }
     }
     return Optional.empty();

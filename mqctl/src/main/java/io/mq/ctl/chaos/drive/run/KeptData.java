@@ -43,7 +43,11 @@ public final class KeptData {
   }
 
   /** Copies the folders of stopped nodes. One that is too large, or cannot be read, is left out. */
-  void copy(Function<NodeId, Optional<Path>> folders, List<NodeId> nodes, long nanos) {
+  void copy(
+      Function<NodeId, Optional<Path>> folders,
+      Function<NodeId, String> names,
+      List<NodeId> nodes,
+      long nanos) {
     for (NodeId node : nodes) {
       if (Files.exists(gap)) {
         return;
@@ -61,7 +65,7 @@ public final class KeptData {
           }
         }
       } catch (IOException | ClusterException e) {
-        noteGap("The data of " + node + " is not kept: " + e.getMessage());
+        noteGap("The data of " + names.apply(node) + " is not kept: " + e.getMessage());
       }
     }
   }

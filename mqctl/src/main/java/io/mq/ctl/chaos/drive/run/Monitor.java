@@ -213,7 +213,8 @@ final class Monitor implements AutoCloseable {
   /** Returns a text such as {@code n3 leads term 5}. */
   String leadership() {
     return last.leader()
-        .map(node -> node.id() + " leads" + (node.term() > 0 ? " term " + node.term() : ""))
+        .map(node ->
+            system.nameOf(node.id()) + " leads" + (node.term() > 0 ? " term " + node.term() : ""))
         .orElse("no leader");
   }
 

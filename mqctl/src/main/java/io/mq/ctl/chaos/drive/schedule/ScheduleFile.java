@@ -293,7 +293,7 @@ public final class ScheduleFile {
     String text = name.text();
     Optional<FaultKind> kind = FaultNames.find(text);
     if (kind.isEmpty()) {
-      throw new ConfigException(name.place() + system.get().refusal(text).replaceFirst("\\.$", ""));
+      throw new ConfigException(name.place() + system.get().refusal(text));
     }
     return kind.get();
   }

@@ -11,6 +11,7 @@ import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.os.clock.ClockRecord;
 import io.mq.ctl.os.sidecar.RaftAnswers;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * A system under test: everything that the chaos engine knows about it. The nodes are running when
@@ -103,6 +105,12 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
   /** Returns the name by which users know a node, such as that of its service. */
   default String nameOf(NodeId node) {
     return node.toString();
+  }
+
+  /** Returns the {@link #nameOf names} of all nodes. */
+  default NodeNames names() {
+    return new NodeNames(
+        nodes().stream().collect(Collectors.toMap(NodeId::toString, this::nameOf)));
   }
 
   /** Returns true for the node in which the user's tests run. */

@@ -167,14 +167,15 @@ public final class ExitWatch {
     log.accept(
         "%s ended by itself, and %s"
             .formatted(
-                exit.node(), isRestarted ? "its restart policy starts it again" : "stays down"));
+                system.nameOf(exit.node()),
+                isRestarted ? "its restart policy starts it again" : "stays down"));
     if (!isRestarted) {
       down.add(exit.node());
     } else if (exit.policy() != NodeExit.Policy.WAS_RESTARTED) {
       try {
         system.start(List.of(exit.node()));
       } catch (ClusterException e) {
-        log.accept("cannot start " + exit.node() + ": " + e.getMessage());
+        log.accept("cannot start " + system.nameOf(exit.node()) + ": " + e.getMessage());
       }
     }
   }

@@ -67,8 +67,8 @@ final class StandIn {
       return FaultEvidence.NONE;
     }
     String misfit =
-        "it does not apply, because %s got no request in plain HTTP/1; TLS and other protocols pass"
-            .formatted(host);
+        "it does not apply, because the service got no request in plain HTTP/1; TLS and other"
+            + " protocols pass";
     return new FaultEvidence(
         ended.answered, 0, 0, ended.answered == 0 && ended.hasSeenOtherData ? misfit : "");
   }

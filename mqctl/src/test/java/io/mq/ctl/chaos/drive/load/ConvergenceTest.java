@@ -193,7 +193,7 @@ class ConvergenceTest {
 
     void drainWithLag(int changes) throws InterruptedException {
       lag = (_, _) -> changes;
-      assertEquals("", generator.drain(readers::get, A_MOMENT).problem());
+      assertEquals(Generator.Drained.COMPLETE, generator.drain(readers::get, A_MOMENT));
     }
 
     private History history() {

@@ -27,7 +27,8 @@ class KeptDataTest {
 
   private void restartWith(String text, long nanos) throws IOException {
     Files.writeString(data.resolve("log"), text);
-    new KeptData(new RunFolder(run)).copy(_ -> Optional.of(data), List.of(N1), nanos);
+    new KeptData(new RunFolder(run))
+        .copy(_ -> Optional.of(data), NodeId::toString, List.of(N1), nanos);
   }
 
   private KeptData.Kept keepAfterKillAt(long nanos) throws IOException {

@@ -9,6 +9,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
 import io.mq.ctl.cluster.fault.Minority;
 import io.mq.ctl.cluster.fault.ProgramDisks;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.state.MemberStatus;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.history.Operation.Outcome;
@@ -77,7 +78,9 @@ final class ProgramMembers implements Members {
     Set<NodeId> lacking = new TreeSet<>(membership.unsettled());
     for (NodeId node : nodes) {
       if (lacking.contains(node)) {
-        throw ClusterException.failed("not %s: %s has not rejoined yet.".formatted(done, node));
+        throw ClusterException.failed(
+            "not %s: %s has not rejoined yet."
+                .formatted(done, Containers.nameOf(cluster.layout(), node)));
       }
     }
     lacking.addAll(new ProgramDisks(cluster).damaged());
