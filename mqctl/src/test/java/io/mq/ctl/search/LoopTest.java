@@ -35,9 +35,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,8 +97,11 @@ class LoopTest {
             + " requests or file operations).",
         table.parts().notTried());
     assertTrue(
-        points.parts().notTried().endsWith("; 11 points (single requests or file operations)."),
-        points.parts().notTried());
+        points
+            .verdict()
+            .matches(
+                ".*Faults were tried at 1 of 12 points .*; 5 did not occur again; 6 skipped[.]"),
+        points.verdict());
   }
 
   @Test
@@ -458,6 +464,27 @@ class LoopTest {
     assertTrue(lines.contains("db:kill: KEEPS_FAILING? [1 trial left]"), lines.toString());
     assertEquals(1, lines.stream().filter(it -> it.contains("VIOLATION")).count());
     assertEquals(1, search.result().entries().size());
+  }
+
+  @Test
+  void the_count_of_trials_rises_only_by_those_that_it_calls_new_and_ends_at_zero() {
+    List<String> lines = new ArrayList<>();
+    search(Models.named("crash in recovery").fixed(), "", "").narrating(lines::add).call(HOURS);
+    List<MatchResult> counts =
+        Pattern.compile("\\[(\\d+) trials? left(?:, (\\d+) of them new)?]")
+            .matcher(
+                String.join("\n", lines.stream().filter(it -> !it.startsWith("Running")).toList()))
+            .results()
+            .toList();
+
+    assertTrue(counts.stream().anyMatch(it -> it.group(2) != null), lines.toString());
+    for (int i = 1; i < counts.size(); i++) {
+      int before = Integer.parseInt(counts.get(i - 1).group(1));
+      int added = Integer.parseInt(Objects.requireNonNullElse(counts.get(i).group(2), "0"));
+      assertTrue(Integer.parseInt(counts.get(i).group(1)) <= before + added, lines.toString());
+      assertTrue(before > 0, lines.toString());
+    }
+    assertEquals("[0 trials left]", counts.getLast().group());
   }
 
   @Test

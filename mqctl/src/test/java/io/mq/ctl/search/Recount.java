@@ -33,6 +33,9 @@ final class Recount {
       Pattern.compile(
           "It has shown (?:once, in one try|in the only try|in (\\d+) of (\\d+) tries)");
 
+  private static final Pattern POINTS =
+      Pattern.compile("tried at (\\d+) of (\\d+) points \\(.*?\\), in [\\d,]+ trials?([^.]*)[.]");
+
   private final SimulatedSearch search;
   private final SearchResult result;
   private final JsonObject json;
@@ -163,6 +166,16 @@ final class Recount {
               .filter(it -> !it.isCell() && !it.isStorm())
               .count();
       assertTrue(json.object("points").number("trials") <= planned, screen);
+    }
+    Matcher counts = POINTS.matcher(screen.replaceAll("\\s+", " "));
+    if (counts.find()) {
+      int others =
+          Pattern.compile("[0-9]+")
+              .matcher(counts.group(3))
+              .results()
+              .mapToInt(it -> Integer.parseInt(it.group()))
+              .sum();
+      assertEquals(number(counts.group(2), 0), number(counts.group(1), 0) + others, screen);
     }
   }
 }

@@ -50,11 +50,6 @@ final class Coverage {
           : Standing.NOT_REACHED_AGAIN;
     }
 
-    /** A point at which one fault has been tried is still left for the others. */
-    boolean is(Standing other) {
-      return standing() == other || (other == Standing.LEFT && place.left() > 0);
-    }
-
     List<String> cells() {
       return List.of(
           nodes,
@@ -112,7 +107,7 @@ final class Coverage {
   }
 
   private long count(Standing standing) {
-    return rows.stream().filter(row -> row.is(standing)).count();
+    return rows.stream().filter(row -> row.standing() == standing).count();
   }
 
   boolean hasTried() {
@@ -127,26 +122,32 @@ final class Coverage {
   /** Returns the names of the points at which no fault has struck, not even in a stopped trial. */
   List<String> untried(Set<String> stoppedAt) {
     return rows.stream()
-        .filter(row -> !row.is(Standing.TRIED) && !stoppedAt.contains(row.place().point().key()))
+        .filter(row ->
+            row.standing() != Standing.TRIED && !stoppedAt.contains(row.place().point().key()))
         .map(Row::name)
         .distinct()
         .toList();
   }
 
-  /** Returns a sentence such as {@code Faults were tried at 21 of 23 points ...} */
+  /**
+   * Returns a sentence such as {@code Faults were tried at 21 of 23 points ...}, which counts each
+   * point once.
+   */
   String sentence() {
     if (rows.isEmpty()) {
       return "mqctl saw no request or file operation at which to inject a fault.";
     }
     long unreached = count(Standing.NOT_REACHED_AGAIN);
     long skipped = count(Standing.SKIPPED);
-    return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s."
+    long open = count(Standing.LEFT);
+    return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s%s."
         .formatted(
             count(Standing.TRIED),
             rows.size(),
             Words.count(trials, "trial"),
             unreached == 0 ? "" : "; " + unreached + " did not occur again",
-            skipped == 0 ? "" : "; " + skipped + " skipped");
+            skipped == 0 ? "" : "; " + skipped + " skipped",
+            open == 0 ? "" : "; " + open + " without a result so far");
   }
 
   /** Returns a doubt if there were too many points to count them all. */

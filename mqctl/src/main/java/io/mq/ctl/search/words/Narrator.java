@@ -18,8 +18,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 /** Says what a search is doing: a line when a run ends, and at most one a minute in between. */
 public final class Narrator {
@@ -38,6 +41,10 @@ public final class Narrator {
   private final List<Suspicion> announced = new ArrayList<>();
 
   private String left = "";
+
+  /** The keys of the attempts that were open at the end of the last trial, once there was one. */
+  private Optional<Set<String>> counted = Optional.empty();
+
   private long saidMillis;
 
   /** Takes the folder of the search. */
@@ -94,7 +101,7 @@ public final class Narrator {
 
   /** Points to each bug as soon as it is confirmed. Only the result tells its story. */
   public void announce(Progress progress) {
-    left = left(progress);
+    left = progress.pace().isEmpty() ? "" : " [" + left(progress) + "]";
     for (Suspicion finding : progress.findings()) {
       if (finding.isProven()
           && announced.stream()
@@ -137,7 +144,9 @@ public final class Narrator {
     says(
         switch (job.task()) {
           case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
-          case Task.Baseline _, Task.Control _ -> load + " without faults" + time;
+          case Task.Baseline _ ->
+              load + " without faults" + time + (counted.isPresent() ? count(progress) : "");
+          case Task.Control _ -> load + " without faults" + time;
           case Task.Pair _ -> load + " without faults, beside a second cluster," + time;
           case Task.Watch _ ->
               "The cluster that was waited for "
@@ -146,7 +155,7 @@ public final class Narrator {
               name
                   + " on a new cluster: "
                   + (result.accuses() ? OutcomeText.label(outcome) : "not repeated");
-          case Task.Try _ -> name + ": " + trial(tried, outcome, progress) + left(progress);
+          case Task.Try _ -> name + ": " + trial(tried, outcome, progress) + count(progress);
         });
     if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
       Notes.blindSpots(progress).forEach(log.news());
@@ -185,9 +194,20 @@ public final class Narrator {
     return isUnseen ? "no test" : label;
   }
 
+  /**
+   * Returns the trials that are left, and says how many have been added. A run can reach points
+   * that none before it has reached, and each adds trials.
+   */
+  private String count(Progress progress) {
+    Set<String> open = progress.open().stream().map(Attempt::key).collect(Collectors.toSet());
+    long added = open.stream().filter(key -> !counted.orElse(open).contains(key)).count();
+    counted = Optional.of(open);
+    return " [" + left(progress) + (added == 0 ? "" : ", " + added + " of them new") + "]";
+  }
+
+  /** A run without faults counts, because it can add trials. */
   private static String left(Progress progress) {
-    return progress.pace().isEmpty()
-        ? ""
-        : " [" + Words.count(progress.open().size(), "trial") + " left]";
+    return Words.count(progress.open().size() + (progress.needsBaseline() ? 1 : 0), "trial")
+        + " left";
   }
 }

@@ -16,9 +16,9 @@ import java.util.stream.Collectors;
  * The services, faults and points that no trial has covered.
  *
  * @param untried the names of the {@code services}, {@code faults} and {@code points}
- * @param knowsPoints whether the search has looked for points
+ * @param coverage empty unless the search has looked for points
  */
-record Untried(Map<String, List<String>> untried, boolean knowsPoints) {
+record Untried(Map<String, List<String>> untried, Optional<Coverage> coverage) {
 
   private static final int MAX_NAMED = 3;
 
@@ -46,7 +46,7 @@ record Untried(Map<String, List<String>> untried, boolean knowsPoints) {
             .map(Attempt::point)
             .collect(Collectors.toSet());
     untried.put("points", coverage.map(it -> it.untried(points)).orElse(List.of("all")));
-    return new Untried(untried, coverage.isPresent());
+    return new Untried(untried, coverage);
   }
 
   /**
@@ -66,9 +66,10 @@ record Untried(Map<String, List<String>> untried, boolean knowsPoints) {
       }
     }
     int points = untried.get("points").size();
-    if (points > 0) {
+    // Once a point was tried, the sentence of the coverage accounts for all of them.
+    if (points > 0 && coverage.filter(Coverage::hasTried).isEmpty()) {
       parts.add(
-          (knowsPoints ? Words.count(points, "point") : "all points")
+          (coverage.isPresent() ? Words.count(points, "point") : "all points")
               + " (single requests or file operations)");
     }
     return parts.isEmpty()
