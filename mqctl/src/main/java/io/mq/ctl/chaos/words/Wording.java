@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.store.SentMessages;
+import io.mq.ctl.os.point.Point;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.Sentence;
@@ -74,7 +75,7 @@ public record Wording(History history, NodeNames nodeNames, Instant start) {
 
   /** Returns the name of a point, which a supervisor has made from a node's request or file. */
   String point(String point) {
-    return shortKeys(point);
+    return shortKeys(Point.named(point).withReceiver(this::name));
   }
 
   static String quoted(String line) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -85,6 +86,14 @@ public record Point(
   /** Returns true for the first call on a kind of file, which comes once for each start. */
   public boolean isOfStart() {
     return name.endsWith(" after start");
+  }
+
+  /** Returns its name with another word for the receiver, if it is a message. */
+  public String withReceiver(UnaryOperator<String> rename) {
+    int receiver = name.lastIndexOf(' ') + 1;
+    return Kind.of(name).equals(Optional.of(Kind.MESSAGE))
+        ? name.substring(0, receiver) + rename.apply(name.substring(receiver))
+        : name;
   }
 
   public boolean isToClient() {
