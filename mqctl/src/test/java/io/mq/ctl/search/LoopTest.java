@@ -37,6 +37,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -179,6 +180,38 @@ class LoopTest {
     assertEquals(
         "UNDECIDED KEEPS_FAILING of bug. It did not show again on 3 new clusters.",
         search.verdict());
+  }
+
+  @Test
+  void a_repeat_that_fails_without_confirming_its_finding_is_not_said_to_have_passed() {
+    List<String> lines = new ArrayList<>();
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    UnaryOperator<Result> failsForGoodOnlyOnce =
+        it ->
+            it.faults().haveActed()
+                ? Stories.changed(
+                    it,
+                    Stories.failure(
+                        it,
+                        isFirst.getAndSet(false)
+                            ? Symptom.Kind.KEEPS_FAILING
+                            : Symptom.Kind.TEST_FAILS),
+                    false)
+                : it;
+
+    SimulatedSearch search =
+        search(soundShop(), "db:kill", "")
+            .distorting(failsForGoodOnlyOnce)
+            .narrating(lines::add)
+            .call(HOURS);
+
+    assertEquals(
+        "UNDECIDED It fails. A new cluster has failed too, but in a way that does not rule out a"
+            + " sound system.",
+        search.verdict());
+    assertTrue(
+        lines.contains("db:kill on a new cluster: FAILS, which does not confirm the finding"),
+        lines.toString());
   }
 
   @Test

@@ -43,7 +43,12 @@ public final class Journal {
 
     /** A repeat that has failed in another way confirms a finding, but has not shown it. */
     public boolean shows(Suspicion other) {
-      return isEvidence && failure.equals(other.outcome().text());
+      return isEvidence && looksLike(other);
+    }
+
+    /** Returns true if it has failed under the label of a finding, whether or not that counted. */
+    public boolean looksLike(Suspicion other) {
+      return failure.equals(other.outcome().text());
     }
   }
 

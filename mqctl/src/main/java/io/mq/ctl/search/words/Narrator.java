@@ -42,7 +42,7 @@ public final class Narrator {
 
   private String left = "";
 
-  /** The keys of the attempts that were open at the end of the last trial, once there was one. */
+  /** The keys of the attempts that were open at the last count; empty until there is a plan. */
   private Optional<Set<String>> counted = Optional.empty();
 
   private long saidMillis;
@@ -101,7 +101,10 @@ public final class Narrator {
 
   /** Points to each bug as soon as it is confirmed. Only the result tells its story. */
   public void announce(Progress progress) {
-    left = progress.pace().isEmpty() ? "" : " [" + left(progress) + "]";
+    if (progress.pace().isPresent()) {
+      left = " [" + left(progress) + "]";
+      counted = counted.or(() -> Optional.of(openKeys(progress)));
+    }
     for (Suspicion finding : progress.findings()) {
       if (finding.isProven()
           && announced.stream()
@@ -151,15 +154,21 @@ public final class Narrator {
           case Task.Watch _ ->
               "The cluster that was waited for "
                   + (result.isWell() ? "is back." : "is still not back.");
-          case Task.Repeat _ ->
-              name
-                  + " on a new cluster: "
-                  + (result.accuses() ? OutcomeText.label(outcome) : "not repeated");
+          case Task.Repeat _ -> name + " on a new cluster: " + repeat(result, progress);
           case Task.Try _ -> name + ": " + trial(tried, outcome, progress) + count(progress);
         });
     if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
       Notes.blindSpots(progress).forEach(log.news());
     }
+  }
+
+  private static String repeat(Result result, Progress progress) {
+    if (!result.accuses()) {
+      return "not repeated";
+    }
+    boolean isEvidence = progress.known().journal.all().getLast().isEvidence();
+    return OutcomeText.label(result.outcome())
+        + (isEvidence ? "" : ", which does not confirm the finding");
   }
 
   /** Returns the label of a run, unless that would claim more than the run has shown. */
@@ -199,10 +208,14 @@ public final class Narrator {
    * that none before it has reached, and each adds trials.
    */
   private String count(Progress progress) {
-    Set<String> open = progress.open().stream().map(Attempt::key).collect(Collectors.toSet());
+    Set<String> open = openKeys(progress);
     long added = open.stream().filter(key -> !counted.orElse(open).contains(key)).count();
     counted = Optional.of(open);
     return " [" + left(progress) + (added == 0 ? "" : ", " + added + " of them new") + "]";
+  }
+
+  private static Set<String> openKeys(Progress progress) {
+    return progress.open().stream().map(Attempt::key).collect(Collectors.toSet());
   }
 
   /** A run without faults counts, because it can add trials. */

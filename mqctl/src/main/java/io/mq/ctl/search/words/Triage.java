@@ -218,7 +218,10 @@ final class Triage {
       return "This is not confirmed, because it has not been tried on a new cluster.";
     }
     if (proof.repeats() == 0) {
-      return "It did not show again on " + Words.count(proof.tries(), "new cluster") + ".";
+      return journal.of(finding.id()).stream()
+              .anyMatch(it -> !it.isEvidence() && it.looksLike(finding))
+          ? "A new cluster has failed too, but in a way that does not rule out a sound system."
+          : "It did not show again on " + Words.count(proof.tries(), "new cluster") + ".";
     }
     String again = "The system has also failed on a new cluster, but ";
     if (proof.awaitsLimit()) {
