@@ -153,7 +153,7 @@ public final class Search implements AutoCloseable {
               backWithinMillis.map(Durations::format),
               stop);
       Optional<SearchFolder.End> end =
-          loop.progress().isFinished()
+          loop.progress().isClosed()
               ? Optional.of(new SearchFolder.End(acceptance.digest(), result.hasOpenFindings()))
               : Optional.empty();
       folder.save(loop.saved(), end);

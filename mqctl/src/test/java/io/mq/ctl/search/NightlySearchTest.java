@@ -10,9 +10,11 @@ import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.Test;
 class NightlySearchTest {
 
   private static final Options OPTIONS = SimulatedSearch.options("", "points");
+  private static final String MISSED =
+      "UNDECIDED These failed before the last change, and their faults have not struck in the same"
+          + " way since: ";
   private static final long NIGHT = 45_000;
   private static final long HOURS = 36_000_000;
 
@@ -95,15 +100,47 @@ class NightlySearchTest {
 
     for (SimulatedSearch search : List.of(first, second)) {
       assertTrue(
-          search
-              .verdict()
-              .matches(
-                  "UNDECIDED These failed before the last change, and their faults did not strike"
-                      + " again: [^.]*checkpoint.tmp.*give --fresh[.]"),
+          search.verdict().matches(MISSED + "[^.]*checkpoint.tmp.*give --fresh[.]"),
           search.verdict());
       String screen = search.result().lines(false).toString();
       assertFalse(screen.contains("did not show again"), screen);
     }
+  }
+
+  @Test
+  void a_storm_that_never_reaches_its_situation_does_not_clear_its_earlier_failure() {
+    Model raft = Models.named("stale leader after a long cut").fixed();
+    Options options = SimulatedSearch.options("storm blackout,kill", "");
+    assertEquals(Status.OK, night(raft, options, afterFailures("storm blackout"), HOURS).status());
+    raft.failsOver = false;
+
+    SimulatedSearch first = night(raft, options, afterFailures("storm blackout"), HOURS);
+    SimulatedSearch second = night(raft, options, first.saved(), HOURS);
+
+    assertTrue(first.verdict().startsWith(MISSED + "storm blackout."), first.verdict());
+    assertTrue(second.verdict().startsWith(MISSED + "storm blackout."), second.verdict());
+  }
+
+  @Test
+  void an_outage_that_meets_no_traffic_does_not_clear_its_earlier_failure() {
+    SimulatedSearch search =
+        new SimulatedSearch(Stories.soundShop(), 1, SimulatedSearch.options("db:reset,db:kill", ""))
+            .distorting(it ->
+                it.faults().begun().stream().anyMatch(fault -> fault.name().equals("reset"))
+                    ? it.with(
+                        new Outcome(
+                            Outcome.Kind.IDLE,
+                            Optional.empty(),
+                            "no traffic",
+                            "No packet met the fault.",
+                            it.outcome().run(),
+                            0,
+                            0))
+                    : it)
+            .from(afterFailures("db:reset"))
+            .call(HOURS);
+
+    assertTrue(search.verdict().startsWith(MISSED + "db:reset."), search.verdict());
   }
 
   @Test

@@ -60,7 +60,7 @@ public final class Stories {
   }
 
   /** Returns a search in which only these trials have run before a change, and have failed. */
-  static Saved afterFailures(String... keys) {
+  public static Saved afterFailures(String... keys) {
     Map<String, String> places = Stream.of(keys).collect(Collectors.toMap(key -> key, key -> key));
     Saved start = Saved.START;
     return new Saved(

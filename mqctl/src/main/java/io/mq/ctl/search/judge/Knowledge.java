@@ -13,6 +13,7 @@ import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Service;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What the runs of a search have shown. Only the {@link Judge} can change it. */
@@ -103,6 +104,20 @@ public final class Knowledge {
         .filter(it -> it.state() == State.PASSED)
         .flatMap(it -> it.outcome().stream())
         .flatMap(it -> it.notes().storms().stream());
+  }
+
+  /**
+   * Returns true if an attempt has passed, and so speaks against an earlier failure. It does not if
+   * its fault had nothing to act on, or if no storm has brought its situation about.
+   */
+  public boolean hasSurvived(String key) {
+    Predicate<Cued.Stormed> wasReached =
+        own -> storms().anyMatch(it -> it.situation() == own.situation() && it.reached() > 0);
+    return ledger.is(key, State.PASSED)
+        && ledger.tally(key).flatMap(Ledger.Tally::outcome).stream()
+            .allMatch(it ->
+                it.kind() == Outcome.Kind.BACK
+                    && it.notes().storms().stream().allMatch(wasReached));
   }
 
   public Pace pace() {

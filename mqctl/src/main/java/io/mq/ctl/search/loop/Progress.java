@@ -66,6 +66,15 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
         || (!needsBaseline() && open().isEmpty() && unsettled().isEmpty());
   }
 
+  /**
+   * Returns true if the same command should start a new search. One that could not repeat an
+   * earlier failure is kept, or the next call would forget that failure and say OK.
+   */
+  public boolean isClosed() {
+    return obstacle().isPresent()
+        || (isFinished() && unplannedFailures().isEmpty() && missedFailures().isEmpty());
+  }
+
   /** Returns true if a run without faults is left, which may show more points. */
   public boolean needsBaseline() {
     return known.baseline.next().isPresent();
@@ -91,8 +100,8 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   }
 
   /**
-   * Returns the places of those that it has planned, and given up because their faults did not
-   * strike. A fix may have removed the point, but it may also have another name now, or be rare.
+   * Returns the places of those that it has planned, and whose faults have then met nothing. A fix
+   * may have removed the point, but it may also have another name now, or be rare.
    */
   public List<String> missedFailures() {
     return failedPlaces(key ->
@@ -106,8 +115,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
    * Returns the places of the trials that failed before the inputs changed, and have now passed.
    */
   public List<String> notSeenAgain() {
-    Predicate<String> hasPassed =
-        key -> tally(key).filter(it -> it.state() == Ledger.State.PASSED).isPresent();
+    Predicate<String> hasPassed = key -> known.hasSurvived(key) && !hasFailedOrIsInDoubt(key);
     List<String> gone = new ArrayList<>(failedPlaces(hasPassed));
     gone.removeAll(failedPlaces(hasPassed.negate()));
     allFindings().forEach(it -> gone.remove(it.subject().place()));
@@ -123,7 +131,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   }
 
   private boolean hasResult(String key) {
-    return known.ledger.is(key, Ledger.State.PASSED) || hasFailedOrIsInDoubt(key);
+    return known.hasSurvived(key) || hasFailedOrIsInDoubt(key);
   }
 
   /** The result reports such an attempt anyway, unless the team has accepted it. */

@@ -81,7 +81,9 @@ public record Saved(
     List<String> tried = new ArrayList<>();
     for (Tally tally : tallies) {
       // A run that has proved nothing, or has missed its point, does not clear an earlier failure.
-      if (tally.state().hasStruck() || !old.outdated.hasFailed(tally.attempt())) {
+      if (old.hasSurvived(tally.attempt())
+          || tally.state() == Ledger.State.FAILED
+          || !old.outdated.hasFailed(tally.attempt())) {
         tried.add(tally.attempt());
       }
       if (tally.state() == Ledger.State.MISSED && !tally.point().isEmpty()) {

@@ -72,7 +72,7 @@ public final class SearchFolder implements Closeable {
    * The contents of {@link #STATE}.
    *
    * @param salt of the inputs
-   * @param end present once nothing is left
+   * @param end present once the search is closed
    */
   public record State(int format, Inputs inputs, String salt, Optional<End> end, Saved search) {}
 
@@ -142,9 +142,7 @@ public final class SearchFolder implements Closeable {
       return head.end()
           .map(end -> end.hasOpenFindings() && !end.accepted().equals(accepted))
           .orElseGet(() ->
-              !new Loop(layout, options, new Lanes.Capacity(1, true), saved)
-                  .progress()
-                  .isFinished());
+              !new Loop(layout, options, new Lanes.Capacity(1, true), saved).progress().isClosed());
     }
   }
 

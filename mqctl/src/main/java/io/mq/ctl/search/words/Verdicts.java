@@ -46,8 +46,8 @@ record Verdicts(SearchResult summary, Progress progress) {
           .ifPresent(entries::add);
       notRetried(
               progress.missedFailures(),
-              "their faults did not strike again",
-              " If the change has removed or renamed these points, give --fresh.")
+              "their faults have not struck in the same way since",
+              " If the change explains that, for example by removing a point, give --fresh.")
           .ifPresent(entries::add);
     }
     summary.triage.findings.stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);

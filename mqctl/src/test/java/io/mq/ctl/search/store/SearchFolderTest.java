@@ -82,6 +82,25 @@ class SearchFolderTest {
     }
   }
 
+  @Test
+  void a_search_that_could_not_repeat_a_failure_is_not_replaced_by_the_next_call()
+      throws IOException {
+    Options options = options("db:kill", "");
+    SimulatedSearch search =
+        new SimulatedSearch(Stories.soundShop(), 1, options)
+            .from(Stories.afterFailures("cache:kill"))
+            .call(HOURS);
+    assertTrue(search.progress().isFinished());
+    try (SearchFolder folder = open(Stories.soundShop(), options, INPUTS)) {
+      folder.save(search.saved());
+    }
+
+    Saved next = saved(Stories.soundShop(), options, INPUTS);
+
+    assertEquals(search.verdict(), search.from(next).call(HOURS).verdict());
+    assertTrue(search.verdict().startsWith("UNDECIDED These failed before"), search.verdict());
+  }
+
   private static void assertHasNoResults(Saved saved) {
     assertEquals(
         List.of(Saved.START.calm(), List.of(), List.of()),
