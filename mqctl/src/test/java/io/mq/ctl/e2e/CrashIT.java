@@ -183,8 +183,9 @@ class CrashIT {
   @Test
   void programs_that_fail_without_a_crash_are_refused_and_a_blind_check_gets_a_warning() {
     assertSays(2, "check must pass.*: broken", crash(SAFE_SAVE, "echo broken; false"));
-    assertSays(2, "command must succeed.*exited with 3: no", crash("echo no >&2; exit 3", "true"));
-    assertSays(2, "setup exited with 1", crash(SAFE_SAVE, "true", "--setup", "false"));
+    assertSays(
+        2, "command must succeed.*exited with code 3: no", crash("echo no >&2; exit 3", "true"));
+    assertSays(2, "setup exited with code 1", crash(SAFE_SAVE, "true", "--setup", "false"));
     assertSays(2, "never changed", crash(SAFE_SAVE, "true", "--junit", data + "/out/junit.xml"));
     assertSays(0, "passes even on an empty folder", crash(SAFE_SAVE, "true"));
   }

@@ -94,7 +94,7 @@ class CrashInputAndExitIT {
 
     Ended ended = crash(litter + "; echo no such module >&2; exit 1");
 
-    assertSays(5, DOUBT + "[^\n]*exited with 1: no such module[^\n]*--read", ended);
+    assertSays(5, DOUBT + "[^\n]*exited with code 1: no such module[^\n]*--read", ended);
     assertEquals(-1, ended.out().indexOf(" OK "), ended.out());
     assertSays(5, DOUBT, crash(litter + "; exit 1"));
     assertSays(5, DOUBT, crash("rm pid; exit 1"));

@@ -83,7 +83,9 @@ class CrashRulesIT {
     assertSays(
         0, "^OK.*Rule: the output of --read", crash(script, "--read", inData("cat f || cat f~")));
     assertSays(
-        4, "^VIOLATION[^\n]*--read exited with 1: cat", crash(script, "--read", inData("cat f")));
+        4,
+        "^VIOLATION[^\n]*--read exited with code 1: cat",
+        crash(script, "--read", inData("cat f")));
   }
 
   @Test
@@ -103,7 +105,7 @@ class CrashRulesIT {
         crash("echo new > g"));
     assertSays(5, "none of the chosen events", crash("echo new > f", "--only", "failed-sync"));
     assertSays(2, "must print the same", crash(SAVE, "--read", "date +%N"));
-    assertSays(2, "but --read exited with 1", crash(SAVE, "--read", "false"));
+    assertSays(2, "but --read exited with code 1", crash(SAVE, "--read", "false"));
     assertSays(2, "exclude each other", crash(SAVE, "--read", "true", "--check", "true"));
     assertSays(2, "MQ_EXIT", crash(SAVE, "--durable", "--check", "true"));
     assertSays(2, "needs --check", crash(SAVE, "--check-stays"));

@@ -57,7 +57,7 @@ final class Examination {
    *
    * @param nanos how long it took
    * @param endedAt by {@link System#nanoTime}
-   * @param ending words such as "exited with 1: no such file"
+   * @param ending words such as "exited with code 1: no such file"
    */
   record FirstRun(
       Recording recording,

@@ -80,8 +80,8 @@ final class FailureMatch {
               + " be|equal|[=!]=):?[ <])[0-9]{1,3}(?![\\w]|[-.:,/][0-9#])|(?<= )[0-9]{1,3}(?="
               + " [=!]=)");
 
-  private static final String EXIT = "exited with ";
-  private static final String OLD_EXIT = "exited with code ";
+  /** Crash tests up to 0.11.0 also put the word "code" into a program's own report of an exit. */
+  private static final Pattern ADDED_CODE = Pattern.compile("(?<=exited with )(code )+");
 
   private FailureMatch() {}
 
@@ -90,13 +90,13 @@ final class FailureMatch {
     if (written.equals("STALE READ") && failure.equals("LOST WRITE")) {
       return true;
     }
-    // Their crash tests wrote an exit code in other words in an entry than on the screen.
-    if (written.contains(OLD_EXIT)
-        && failure.contains(EXIT)
-        && acceptsWords(written, failure.replace(EXIT, OLD_EXIT))) {
-      return true;
-    }
-    return acceptsWords(written, failure);
+    return acceptsWords(written, failure)
+        || (ADDED_CODE.matcher(written).find()
+            && acceptsWords(withoutAddedCode(written), withoutAddedCode(failure)));
+  }
+
+  private static String withoutAddedCode(String line) {
+    return ADDED_CODE.matcher(line).replaceAll("");
   }
 
   private static boolean acceptsWords(String written, String failure) {

@@ -96,7 +96,7 @@ final class SimulatedWorker implements Worker, Checker {
     // The scripts' clock ticks whenever it is read, so no run has to wait for the next second.
     Examination.FirstRun first =
         new Examination.FirstRun(
-            recording, 0, now - TIME.toNanos(), "exited with 1", Untested.NONE, Untested.NONE);
+            recording, 0, now - TIME.toNanos(), "exited with code 1", Untested.NONE, Untested.NONE);
     Examination examination =
         new Examination(plan, workers, first, Progress.NONE, now + TIME.toNanos());
     if (examination.prepare()) {

@@ -361,12 +361,15 @@ class AcceptedFindingsTest {
 
   @Test
   void an_entry_with_the_earlier_words_for_an_exit_accepts_only_that_code() throws Exception {
-    AcceptedFindings file = accepting("kill: --read: --read exited with code 1: KeyError");
+    AcceptedFindings file =
+        accepting("kill: --read: --read exited with code 1: loader exited with code 3");
 
     assertTrue(
-        file.reason(key("db:kill", "kill: --read: --read exited with 1: KeyError")).isPresent());
+        file.reason(key("db:kill", "kill: --read: --read exited with code 1: loader exited with 3"))
+            .isPresent());
     assertTrue(
-        file.reason(key("db:kill", "kill: --read: --read exited with 2: KeyError")).isEmpty());
+        file.reason(key("db:kill", "kill: --read: --read exited with code 1: loader exited with 4"))
+            .isEmpty());
   }
 
   @Test

@@ -128,9 +128,11 @@ public final class Job implements AutoCloseable {
     return line.length() <= MAX_REASON_CHARS ? line : line.substring(0, MAX_REASON_CHARS) + "...";
   }
 
-  /** Says how a process ended, as in "exited with 1: no such file". */
+  /**
+   * Says how a process ended, as in "exited with code 1: no such file". Accepted entries quote it.
+   */
   public static String exit(int code, String lastLine) {
-    return "exited with " + code + (lastLine.isEmpty() ? "" : ": " + lastLine);
+    return "exited with code " + code + (lastLine.isEmpty() ? "" : ": " + lastLine);
   }
 
   @Override
