@@ -80,8 +80,7 @@ final class FailureMatch {
               + " be|equal|[=!]=):?[ <])[0-9]{1,3}(?![\\w]|[-.:,/][0-9#])|(?<= )[0-9]{1,3}(?="
               + " [=!]=)");
 
-  /** Crash tests up to 0.11.0 also put the word "code" into a program's own report of an exit. */
-  private static final Pattern ADDED_CODE = Pattern.compile("(?<=exited with )(code )+");
+  private static final String EXIT = "exited with code ";
 
   private FailureMatch() {}
 
@@ -90,13 +89,12 @@ final class FailureMatch {
     if (written.equals("STALE READ") && failure.equals("LOST WRITE")) {
       return true;
     }
+    // Their crash tests added the word "code" to a program's own report of an exit, even twice.
     return acceptsWords(written, failure)
-        || (ADDED_CODE.matcher(written).find()
-            && acceptsWords(withoutAddedCode(written), withoutAddedCode(failure)));
-  }
-
-  private static String withoutAddedCode(String line) {
-    return ADDED_CODE.matcher(line).replaceAll("");
+        || (written.contains(EXIT)
+            && acceptsWords(
+                written.replace(EXIT + "code ", EXIT),
+                failure.replaceAll("exited with (?!code )", EXIT)));
   }
 
   private static boolean acceptsWords(String written, String failure) {

@@ -370,6 +370,10 @@ class AcceptedFindingsTest {
     assertTrue(
         file.reason(key("db:kill", "kill: --read: --read exited with code 1: loader exited with 4"))
             .isEmpty());
+    assertTrue(
+        accepting("kill: --check: loader exited with code code 3")
+            .reason(key("db:kill", "kill: --check: loader exited with code 3"))
+            .isPresent());
   }
 
   @Test
