@@ -24,7 +24,7 @@ final class OldEvidence {
 
   private static final Pattern SUBJECT = Pattern.compile("(?s)(n[0-9]+) (.*)");
 
-  /** The fields in which those releases told of nodes by their ids, by the type of their line. */
+  /** For each type of line, the fields whose text names nodes by id in older releases. */
   private static final Map<String, List<String>> TEXTS =
       Map.of(
           "distortion", List.of("reason"),

@@ -88,7 +88,7 @@ public record Point(
     return name.endsWith(" after start");
   }
 
-  /** Returns its name with another word for the receiver, if it is a message. */
+  /** Returns the name of this point; if the point is a message, its receiver is renamed. */
   public String withReceiver(UnaryOperator<String> rename) {
     int receiver = name.lastIndexOf(' ') + 1;
     return Kind.of(name).equals(Optional.of(Kind.MESSAGE))
