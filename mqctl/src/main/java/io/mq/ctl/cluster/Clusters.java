@@ -150,7 +150,6 @@ public final class Clusters {
 
   private static void start(
       Cluster cluster, boolean awaitsLeader, long timeoutMillis, Progress progress) {
-
     Progress named =
         new Progress() {
           @Override

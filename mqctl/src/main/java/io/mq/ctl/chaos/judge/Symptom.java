@@ -100,7 +100,7 @@ public record Symptom(
       case Failure.LoggedBug(BugLine it) ->
           of(failure, it.pattern(), "LOGS A BUG", Optional.of(it.node()));
       case Failure.Exited(Exit it, _) -> {
-        String name = facts.names().byNode().getOrDefault(it.node(), it.node());
+        String name = facts.names().name(it.node());
         yield of(
             failure,
             StableText.of(name + " " + it.cause().orElse(""), MAX_CAUSE_CHARS),
@@ -108,7 +108,7 @@ public record Symptom(
             Optional.of(it.node()));
       }
       case Failure.NotReady(_, MissingNode it, _) -> {
-        String name = facts.names().byNode().getOrDefault(it.node(), it.node());
+        String name = facts.names().name(it.node());
         yield of(failure, StableText.of(name), "NOT BACK", Optional.of(it.node()));
       }
       case Failure.NotBack _, Failure.NoNodeStarts _ ->
