@@ -78,7 +78,12 @@ class PointsIT {
         guide.lines().filter(line -> line.startsWith("$ ")).map(it -> it.substring(2)).toList();
     String point = "before \"rename bob.tmp after \\w+\"";
 
-    assertSays(0, "n1 +\\d+ .* kill,reset,pause +reply POST /transfers on", shell(commands.get(0)));
+    // The listing kills the bank at a fixed time, which now and then lies between the two renames.
+    Ended list = shell(commands.get(0));
+    boolean hasLostMoney =
+        Files.readString(folder.resolve("runs/latest/logs/tests.log")).contains("add up to 99");
+    assertSays(
+        hasLostMoney ? 4 : 0, "n1 +\\d+ .* kill,reset,pause +reply POST /transfers on", list);
     assertSays(
         4, "VIOLATION (?=.*n1 was killed " + point + ").*add up to 9", shell(commands.get(1)));
     String table = Files.readString(folder.resolve("runs/latest/points.tsv"));
