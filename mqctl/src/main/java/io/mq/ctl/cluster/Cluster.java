@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.events.Timeline;
+import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.Scaling;
@@ -98,6 +99,11 @@ public final class Cluster {
   /** Does the same for frequent callers that need no pids: it does not look at the processes. */
   public ClusterState layout() {
     return folder.read().orElseThrow(this::gone);
+  }
+
+  /** Returns the name by which users know a node, such as that of its service. */
+  public String nameOf(NodeId node) {
+    return Containers.nameOf(layout(), node);
   }
 
   private ClusterException gone() {

@@ -3,7 +3,6 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.Tls;
-import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
@@ -160,7 +159,7 @@ public final class Clusters {
           // Services start slowly and one by one, so their steps count as notes.
           @Override
           public void node(NodeId node, String what) {
-            String name = Containers.nameOf(cluster.layout(), node);
+            String name = cluster.nameOf(node);
             if (name.equals(node.toString())) {
               progress.node(node, what);
             } else {

@@ -328,7 +328,7 @@ public final class NodeProcesses {
   }
 
   private String name(NodeId node) {
-    return Containers.nameOf(cluster.layout(), node);
+    return cluster.nameOf(node);
   }
 
   /**

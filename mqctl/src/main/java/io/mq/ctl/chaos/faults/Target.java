@@ -214,7 +214,7 @@ public final class Target {
     all.retainAll(all());
     all.addAll(system.damaged());
     all.addAll(wiped());
-    return new Minority(all().size(), all);
+    return new Minority(all().size(), all, system::nameOf);
   }
 
   private Set<NodeId> wiped() {

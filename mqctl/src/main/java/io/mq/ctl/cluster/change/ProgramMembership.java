@@ -66,7 +66,7 @@ public final class ProgramMembership {
 
   /** Kills nodes and deletes their data. They do not start until {@link #rejoin} adds them. */
   public void wipe(List<NodeId> nodes) {
-    nodes.forEach(node -> data(node).requireErasable());
+    nodes.forEach(node -> data(node).requireErasable(cluster.nameOf(node)));
     nodes.forEach(node -> save(node, MemberStatus.WIPED));
     nodes.forEach(this::erase);
   }
@@ -84,7 +84,7 @@ public final class ProgramMembership {
     }
     NodeId other = otherMember(node);
     if (status.isSettled()) {
-      data(node).requireErasable();
+      data(node).requireErasable(cluster.nameOf(node));
       save(node, MemberStatus.LEAVING);
     }
     run("remove", commands.remove(), node, other);
@@ -120,7 +120,7 @@ public final class ProgramMembership {
     if (answering().stream().noneMatch(each -> each.id().equals(node))) {
       String output = String.join("", cluster.log(node).tail(0, 1));
       throw ClusterException.unreachable(
-          node
+          cluster.nameOf(node)
               + " has been added, but does not answer"
               + (output.isEmpty() ? "." : "; its last log line: " + output));
     }
@@ -164,12 +164,12 @@ public final class ProgramMembership {
       if (DetachedServer.serves(state, node)) {
         throw ClusterException.failed(
             "the server of %s kept running, because it has detached from its command; run it in the foreground."
-                .formatted(node));
+                .formatted(cluster.nameOf(node)));
       }
       if (state.disks().isSupervised()) {
         SupervisorClient.sync(state, node); // A later power loss must not bring old files back.
       }
-      data(node).erase();
+      data(node).erase(cluster.nameOf(node));
     }
   }
 
@@ -205,7 +205,8 @@ public final class ProgramMembership {
     } catch (ClusterException e) {
       failures++;
       throw ClusterException.unknown(
-          "cannot %s %s: %s".formatted(name, node, e.getMessage().replaceAll("\\s+", " ")));
+          "cannot %s %s: %s"
+              .formatted(name, cluster.nameOf(node), e.getMessage().replaceAll("\\s+", " ")));
     }
   }
 

@@ -28,6 +28,11 @@ public abstract class Disks {
   /** Returns all nodes. */
   protected abstract List<NodeId> nodes();
 
+  /** Returns the name by which users know a node. */
+  protected String nameOf(NodeId node) {
+    return node.toString();
+  }
+
   /** Returns true if the nodes run under supervisors. */
   protected abstract boolean isSupervised();
 
@@ -109,7 +114,7 @@ public abstract class Disks {
    */
   public Map<NodeId, String> damage(
       Collection<NodeId> nodes, FileDamage damage, RandomGenerator random) {
-    new Minority(nodes().size(), damaged()).require(nodes, "damaged");
+    new Minority(nodes().size(), damaged(), this::nameOf).require(nodes, "damaged");
     nodes.forEach(node -> requireStopped(node, damage));
     Map<NodeId, String> done = new TreeMap<>();
     try {

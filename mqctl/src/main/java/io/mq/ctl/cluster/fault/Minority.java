@@ -1,14 +1,15 @@
 package io.mq.ctl.cluster.fault;
 
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.NodeNames;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 /**
  * The rule that faults destroy data only on a minority of the nodes. No system survives more, so a
@@ -16,8 +17,9 @@ import java.util.random.RandomGenerator;
  *
  * @param nodes the size of the cluster
  * @param damaged the nodes that may lack data already
+ * @param names what users call each node
  */
-public record Minority(int nodes, Set<NodeId> damaged) {
+public record Minority(int nodes, Set<NodeId> damaged, Function<NodeId, String> names) {
 
   /** Returns the size of the largest minority. */
   public static int of(int nodes) {
@@ -37,7 +39,11 @@ public record Minority(int nodes, Set<NodeId> damaged) {
       throw ClusterException.usage(
           ("not %s: a majority must keep its data, so faults may damage only a minority of the"
                   + " nodes, but that would make %d of %d: %s.")
-              .formatted(done, all.size(), nodes, NodeNames.join(", ", all)));
+              .formatted(
+                  done,
+                  all.size(),
+                  nodes,
+                  all.stream().map(names).collect(Collectors.joining(", "))));
     }
   }
 

@@ -46,6 +46,11 @@ public final class ProgramDisks extends Disks {
   }
 
   @Override
+  protected String nameOf(NodeId node) {
+    return cluster.nameOf(node);
+  }
+
+  @Override
   protected boolean isSupervised() {
     return state.disks().isSupervised();
   }
@@ -130,7 +135,8 @@ public final class ProgramDisks extends Disks {
   protected void requireStopped(NodeId node, FileDamage damage) {
     if (cluster.host().isAlive(cluster.state().node(node))) {
       throw ClusterException.usage(
-          "%s damages only stopped nodes; run mqctl kill %s first.".formatted(damage, node));
+          "%s damages only stopped nodes; run mqctl kill %s first."
+              .formatted(damage, nameOf(node)));
     }
   }
 
@@ -141,7 +147,7 @@ public final class ProgramDisks extends Disks {
         damage.apply(
             cluster.folder().dataFolder(node),
             state.description().get(Fields.DAMAGE),
-            new DataFolder(cluster.folder(), state, node).madeByCluster(),
+            new DataFolder(cluster.folder(), state, node).madeByCluster(nameOf(node)),
             random);
     if (what.isPresent()) {
       ClusterFolder.writePrivately(mark(node), what.get() + "\n");

@@ -265,7 +265,8 @@ public interface NodeProgram {
     void prepare(ClusterFolder folder, ClusterState state, NodeRecord node) {
       if (!MemberStatus.of(folder, node.id()).mayRun()) {
         throw ClusterException.failed(
-            "%s has lost its data; run mqctl node rejoin %s.".formatted(node.id(), node.id()));
+            "%1$s has lost its data; run mqctl node rejoin %1$s."
+                .formatted(Containers.nameOf(state, node.id())));
       }
       Path data = folder.dataFolder(node.id());
       Map<String, String> values = values(folder, state, node);

@@ -4,7 +4,6 @@ import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.process.ChildProcess;
 import io.mq.ctl.os.process.LocalProcess;
 import io.mq.ctl.support.ClusterException;
-import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
@@ -25,11 +24,11 @@ public final class PauseGuard implements AutoCloseable {
 
   /** Registers a node if it is a process of this machine. Must be called before it is paused. */
   public void watch(NodeRecord node) {
-    node.process().ifPresent(running -> watch(node.id(), new LocalProcess(running)));
+    node.process().ifPresent(running -> watch(new LocalProcess(running)));
   }
 
   /** Registers a node and its child processes. Must be called before they are paused. */
-  public void watch(NodeId node, LocalProcess running) {
+  public void watch(LocalProcess running) {
     try {
       if (process == null) {
         process = start();
@@ -40,7 +39,7 @@ public final class PauseGuard implements AutoCloseable {
       }
       in.flush();
     } catch (IOException e) {
-      throw ClusterException.failed("cannot pause " + node + " safely: " + e.getMessage() + ".");
+      throw ClusterException.failed("cannot pause a node safely: " + e.getMessage() + ".");
     }
   }
 

@@ -226,20 +226,21 @@ public final class DataFolder {
   /**
    * Checks that {@link #erase} would delete the data of another program, and nothing else.
    *
+   * @param name what users call the node
    * @throws ClusterException if the folder may hold files of the user, or holds none of the node
    */
-  public void requireErasable() {
+  public void requireErasable(String name) {
     try {
-      Path folder = ownFolder();
+      Path folder = ownFolder(name);
       List<Path> given =
           Stream.concat(
                   Stream.of(CONFIG), state.program().orElseThrow().program().givenFiles().stream())
-              .map(name -> folder.resolve(name).normalize())
+              .map(file -> folder.resolve(file).normalize())
               .toList();
       if (!holdsOtherFiles(folder, given)) {
         throw ClusterException.usage(
             "cannot delete the data of %s: it has stored nothing in %s; let it keep its data there."
-                .formatted(node.id(), folder));
+                .formatted(name, folder));
       }
     } catch (IOException e) {
       throw ClusterException.failed("cannot read " + e.getMessage() + ".");
@@ -257,9 +258,9 @@ public final class DataFolder {
   }
 
   /** Deletes the data of another program. The folder stays, because it may be mounted. */
-  public void erase() {
+  public void erase(String name) {
     try {
-      for (Path entry : LocalFiles.entries(ownFolder())) {
+      for (Path entry : LocalFiles.entries(ownFolder(name))) {
         if (!entry.endsWith(CONFIG)) {
           LocalFiles.deleteTree(entry);
         }
@@ -274,9 +275,10 @@ public final class DataFolder {
    * Returns a test, by real path, for the files that the cluster has made. No fault may damage any
    * other.
    *
+   * @param name what users call the node
    * @throws ClusterException if they cannot be told from those of the user
    */
-  public Predicate<Path> madeByCluster() throws IOException {
+  public Predicate<Path> madeByCluster(String name) throws IOException {
     Optional<Path> elsewhere = elsewhere();
     if (elsewhere.isEmpty() || origin(elsewhere.get()) != Origin.SHARED) {
       return _ -> true;
@@ -288,19 +290,19 @@ public final class DataFolder {
         .orElseThrow(() ->
             ClusterException.usage(
                 "cannot damage the data of %s: %s may hold files that are not the node's; set data to an empty folder."
-                    .formatted(node.id(), folder)));
+                    .formatted(name, folder)));
   }
 
   private String savedOrigin() throws IOException {
     return Files.exists(originFile) ? Files.readString(originFile) : "";
   }
 
-  private Path ownFolder() throws IOException {
+  private Path ownFolder(String name) throws IOException {
     Optional<Path> elsewhere = elsewhere();
     if (elsewhere.isPresent() && origin(elsewhere.get()) == Origin.SHARED) {
       throw ClusterException.usage(
           "cannot delete the data of %s: %s held other files before the node; set data to an empty folder."
-              .formatted(node.id(), elsewhere.get()));
+              .formatted(name, elsewhere.get()));
     }
     return elsewhere.orElse(path);
   }

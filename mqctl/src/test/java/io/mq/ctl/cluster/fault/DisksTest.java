@@ -38,6 +38,11 @@ class DisksTest {
     }
 
     @Override
+    protected String nameOf(NodeId node) {
+      return "db-" + (ALL.indexOf(node) + 1);
+    }
+
+    @Override
     protected boolean isSupervised() {
       return false;
     }
@@ -91,19 +96,23 @@ class DisksTest {
         assertThrows(
             ClusterException.class, () -> disks.damage(List.of(N1), FileDamage.BIT_FLIP, random));
 
-    assertTrue(refused.getMessage().endsWith("would make 2 of 3: n1, n2."), refused.getMessage());
+    assertTrue(
+        refused.getMessage().endsWith("would make 2 of 3: db-1, db-2."), refused.getMessage());
     assertEquals(Set.of(N2), disks.damaged());
   }
 
   @Test
   void a_damaged_minority_stands_in_for_other_victims_unless_it_has_no_data_left() {
-    assertEquals(List.of(N1, N2), new Minority(5, Set.of()).choose(ALL, Set.of(), random));
-    assertEquals(List.of(N1), new Minority(4, Set.of()).choose(ALL, Set.of(), random));
-    Minority full = new Minority(3, Set.of(N3));
+    assertEquals(
+        List.of(N1, N2), new Minority(5, Set.of(), NodeId::toString).choose(ALL, Set.of(), random));
+    assertEquals(
+        List.of(N1), new Minority(4, Set.of(), NodeId::toString).choose(ALL, Set.of(), random));
+    Minority full = new Minority(3, Set.of(N3), NodeId::toString);
     assertEquals(List.of(N3), full.choose(List.of(N1), Set.of(), random));
 
     assertThrows(ClusterException.class, () -> full.choose(List.of(N1), Set.of(N3), random));
     assertThrows(
-        ClusterException.class, () -> new Minority(2, Set.of()).choose(ALL, Set.of(), random));
+        ClusterException.class,
+        () -> new Minority(2, Set.of(), NodeId::toString).choose(ALL, Set.of(), random));
   }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.os.process.LocalProcess;
 import io.mq.ctl.os.process.Signal;
-import io.mq.shared.id.NodeId;
 import org.junit.jupiter.api.Test;
 
 class PauseGuardTest {
@@ -18,7 +17,7 @@ class PauseGuardTest {
     try {
       LocalProcess parent = LocalProcess.of(wrapper.toHandle()).orElseThrow();
       PauseGuard guard = new PauseGuard();
-      guard.watch(new NodeId(1), parent);
+      guard.watch(parent);
       assertTrue(parent.signal(Signal.STOP));
       awaitPaused(parent, true);
       awaitPaused(LocalProcess.of(child).orElseThrow(), true);

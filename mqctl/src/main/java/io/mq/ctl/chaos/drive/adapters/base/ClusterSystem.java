@@ -277,7 +277,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final String nameOf(NodeId node) {
-    return Containers.nameOf(cluster.layout(), node);
+    return cluster.nameOf(node);
   }
 
   @Override

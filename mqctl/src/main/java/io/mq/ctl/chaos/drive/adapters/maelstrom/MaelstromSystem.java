@@ -432,10 +432,7 @@ public final class MaelstromSystem implements SystemUnderTest {
   @Override
   public List<NodeId> pause(List<NodeId> paused) {
     for (NodeId id : paused) {
-      nodes
-          .get(id)
-          .process()
-          .ifPresent(it -> pauseGuard.watch(id, new LocalProcess(it.identity())));
+      nodes.get(id).process().ifPresent(it -> pauseGuard.watch(new LocalProcess(it.identity())));
     }
     List<NodeId> reached = paused.stream().filter(id -> nodes.get(id).signal(Signal.STOP)).toList();
     reached.forEach(id -> answersWhilePaused.putIfAbsent(id, new AtomicInteger()));

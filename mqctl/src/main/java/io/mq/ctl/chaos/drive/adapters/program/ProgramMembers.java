@@ -9,7 +9,6 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
 import io.mq.ctl.cluster.fault.Minority;
 import io.mq.ctl.cluster.fault.ProgramDisks;
-import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.state.MemberStatus;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.history.Operation.Outcome;
@@ -79,12 +78,11 @@ final class ProgramMembers implements Members {
     for (NodeId node : nodes) {
       if (lacking.contains(node)) {
         throw ClusterException.failed(
-            "not %s: %s has not rejoined yet."
-                .formatted(done, Containers.nameOf(cluster.layout(), node)));
+            "not %s: %s has not rejoined yet.".formatted(done, cluster.nameOf(node)));
       }
     }
     lacking.addAll(new ProgramDisks(cluster).damaged());
-    new Minority(cluster.state().nodes().size(), lacking).require(nodes, done);
+    new Minority(cluster.state().nodes().size(), lacking, cluster::nameOf).require(nodes, done);
     nodes.forEach(node -> tenures.remove(node.toString()));
     try {
       change.run();
