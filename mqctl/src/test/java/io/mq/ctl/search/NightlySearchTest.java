@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.loop.Saved;
@@ -105,6 +106,45 @@ class NightlySearchTest {
       String screen = search.result().lines(false).toString();
       assertFalse(screen.contains("did not show again"), screen);
     }
+  }
+
+  /** Services with one point in common, and a bug that needs a fault at that of {@code db}. */
+  private static Model withStores(String... stores) {
+    Model model = new Model("stores", 1_000);
+    for (String store : stores) {
+      model
+          .service(store, 1, true)
+          .at("n" + model.services.size(), 500, "reply INCR on 6379 to web");
+    }
+    String db = "n" + (List.of(stores).indexOf("db") + 1);
+    return model
+        .service("web", 1, false)
+        .bug(
+            Model.Effect.EXITS,
+            (hit, _, _) -> hit.node().equals(db) && hit.is(Outage.RESET, "reply INCR"));
+  }
+
+  @Test
+  void a_point_that_failed_stays_with_its_service_when_a_new_service_takes_its_number() {
+    Options options = SimulatedSearch.options("reset before reply INCR", "");
+    Saved found =
+        new SimulatedSearch(withStores("db"), 1, options).callUntilViolation(HOURS).saved();
+
+    SimulatedSearch search = night(withStores("cache", "db"), options, found, HOURS);
+
+    assertEquals(Status.VIOLATION, search.status(), search.verdict());
+  }
+
+  @Test
+  void a_point_that_failed_is_not_tried_on_the_service_that_has_replaced_its_own() {
+    Options options = SimulatedSearch.options("reset before reply INCR", "");
+    Saved found =
+        new SimulatedSearch(withStores("db"), 1, options).callUntilViolation(HOURS).saved();
+
+    SimulatedSearch search = night(withStores("cache"), options, found, HOURS);
+
+    assertEquals(Status.UNDECIDED, search.status(), search.verdict());
+    assertTrue(search.verdict().contains("not among the trials"), search.verdict());
   }
 
   @Test

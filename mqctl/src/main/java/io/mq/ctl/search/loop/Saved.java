@@ -18,7 +18,6 @@ import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Outdated;
-import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.plan.PointCatalog;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -92,13 +91,14 @@ public record Saved(
     }
     findings.forEach(it -> tried.add(it.subject().key()));
     Outdated all = old.outdated.plus(tried, failures(old, accepts));
-    List<String> nodes = layout.targets().stream().map(Service::node).toList();
+
     Set<String> selectors =
         new HashSet<>(List.of(Move.SAME, Move.OTHERS, "leader", "follower", "all"));
     layout.targets().forEach(it -> selectors.add(it.selector()));
     return start(
         catalog.points().stream()
-            .filter(it -> all.hasFailedAt(it.key()) && nodes.containsAll(it.nodes()))
+            .filter(it -> all.hasFailedAt(it.key()))
+            .flatMap(it -> it.in(layout).stream())
             .filter(it ->
                 it.prefix().stream()
                     .allMatch(move -> selectors.containsAll(List.of(move.nodes().split(" ")))))

@@ -2,6 +2,7 @@ package io.mq.ctl.search.model;
 
 import io.mq.ctl.os.point.Point;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -120,6 +121,24 @@ public record KnownPoint(
   public int frequency() {
     int magnitude = Math.getExponent(count / (1 + point.unsyncedBytes() / BYTES_AT_STAKE)) >> 1;
     return 2 * magnitude - (isRequest() ? 3 : 0);
+  }
+
+  /**
+   * Returns this point in a system that has changed; empty if its nodes are gone. A new service can
+   * shift the ids of all others, so the point of a service finds its nodes by that name.
+   */
+  public Optional<KnownPoint> in(Layout changed) {
+    List<String> now =
+        changed.targets().stream()
+            .filter(
+                it -> service.isEmpty() ? nodes.contains(it.node()) : it.group().equals(service))
+            .map(Service::node)
+            .toList();
+    return now.isEmpty() || (service.isEmpty() && !now.containsAll(nodes))
+        ? Optional.empty()
+        : Optional.of(
+            new KnownPoint(
+                service, point, now, count, origin, prefix, selector, waitMillis, occasion));
   }
 
   public KnownPoint waiting(long millis) {
