@@ -67,7 +67,7 @@ public record InputList(
         settings.stream()
             .distinct()
             .filter(it -> !old.settings.contains(it))
-            .map(it -> it.name() + " has changed")
+            .map(it -> it.name() + (old.hasSetting(it.name()) ? " has changed" : " is new"))
             .toList();
     if (changes.isEmpty() && !hasSameCommand && folder.equals(old.folder) && !variables.isEmpty()) {
       // A hash of each single value would tell which, but make it easier to guess.
@@ -76,6 +76,10 @@ public record InputList(
     }
     List<String> all = changes.isEmpty() ? filesChangedSince(old) : changes;
     return all.isEmpty() ? Optional.empty() : Optional.of(Excerpt.some(all, MAX_NAMED));
+  }
+
+  private boolean hasSetting(String name) {
+    return settings.stream().anyMatch(it -> it.name().equals(name));
   }
 
   /** Returns a clause for each file that is seen to differ, the latest first. */

@@ -141,6 +141,10 @@ class SearchFolderTest {
         "the variable url is new or has another value.",
         saidAbout("other", list("3", List.of("url"))));
     assertEquals("--confirm has changed.", saidAbout("other", list("5", List.of(), app, env)));
+    InputList.Setting image = new InputList.Setting(InputList.IMAGE + "cache", "1");
+    assertEquals(
+        "the image of cache is new.",
+        saidAbout("command", new InputList("/shop", List.of(image), List.of(), List.of(app, env))));
     assertEquals(
         ".env has changed.",
         saidAbout("command", list("3", List.of(), app, new Source(".env", 20, 2))));
