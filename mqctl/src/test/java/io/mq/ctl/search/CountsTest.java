@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Outcome;
@@ -150,6 +151,20 @@ class CountsTest {
         struck < search.progress().findings().getFirst().recipe().moves().getFirst().times());
     assertTrue(
         lines.contains("db:kill " + struck + " times on a new cluster: EXIT"), lines.toString());
+  }
+
+  @Test
+  void a_trial_whose_test_may_have_got_a_wrong_answer_is_not_just_called_back() {
+    search(soundShop(), "db:kill", "")
+        .distorting(
+            Stories.failing(
+                "expected 1, got 2", SeenFailure.Sign.ANSWERED, SeenFailure.Absence.PARTLY))
+        .narrating(lines::add)
+        .callUntilViolation(HOURS);
+
+    assertTrue(
+        lines.stream().anyMatch(it -> it.contains("back, but a test may have got a wrong answer")),
+        lines.toString());
   }
 
   @Test

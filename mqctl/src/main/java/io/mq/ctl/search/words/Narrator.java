@@ -185,6 +185,10 @@ public final class Narrator {
     if (outcome.kind() != Outcome.Kind.BACK) {
       return label;
     }
+    if (progress.findings().stream()
+        .anyMatch(it -> it.outcome().run().folder().equals(outcome.run().folder()))) {
+      return "back, but a test may have got a wrong answer";
+    }
     if (!outcome.notes().storms().isEmpty()) {
       Cued.Stormed storm = outcome.notes().storms().getFirst();
       return storm.reached() == 0
