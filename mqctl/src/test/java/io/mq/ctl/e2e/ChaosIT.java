@@ -75,7 +75,8 @@ class ChaosIT {
       assertEquals(4, run.status(), run.toString());
       List<String> kinds = verdict().texts("kinds");
       assertTrue(!Collections.disjoint(kinds, List.of("LOST", "DUPLICATE")), run.toString());
-      assertTrue(run.out().matches("(?s).*VIOLATION [^\\n]*(messages|gets) .*"), run.out());
+      // Timing decides which of its bugs makes the headline, but each kind gets an explanation.
+      assertTrue(run.out().matches("(?s).*\\n  (also )?(LOST|DUPLICATE): \\S.*"), run.out());
     }
   }
 
