@@ -6,7 +6,7 @@
 
   <groupId>io.mq</groupId>
   <artifactId>mq</artifactId>
-  <version>0.12.0</version>
+  <version>0.13.0</version>
   <packaging>pom</packaging>
   <name>mq</name>
   <description>A durable FIFO message queue replicated by Raft, and the tool that runs and tests it.</description>
@@ -15,13 +15,15 @@
        as thread-safe (.mvn/jvm.config). It writes its cache in this module, before any other starts.
        That file also hides the warning for each library that a build copies again. -->
   <modules>
+    <module>build/testing</module>
     <module>shared</module>
     <module>build/picocli</module>
     <module>junit</module>
     <module>mqctl</module>
     <module>mqnode</module>
     <module>client</module>
-    <module>build/integration</module>
+    <module>build/train</module>
+    <module>e2e</module>
   </modules>
 
   <properties>
@@ -73,15 +75,11 @@
 
     <!-- Which files build/lint checks: "changed" or "all". "format" rewrites them (see .ci/format). -->
     <lint>changed</lint>
-    <!-- mvn verify runs the end-to-end test of the README's tour. -Pe2e runs all of them and
-         the tests tagged slow or e2e, -Psoak also those that are long or limit the wall time. -->
-    <e2e.tests>**/ReadmeTourIT.java</e2e.tests>
-    <tests.left.out>slow,e2e,soak</tests.left.out>
-    <tests.required>true</tests.required>
-    <!-- With -Dshare=N, -Pe2e also runs the soak tests tagged share-N. -->
-    <share>none</share>
-    <!-- Tests with very many cases try one in five. -Pe2e and -Psoak try all. -->
-    <cases.stride>5</cases.stride>
+    <!-- Which kinds of tests run, by the end of their classes' names: Test, IT or Soak. -->
+    <tests>Test</tests>
+    <tests.left.out>soak</tests.left.out>
+    <!-- Where build/testing records what each class of tests has cost. -->
+    <test.costs>${maven.multiModuleProjectDirectory}/target/test-costs</test.costs>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Three JVMs keep two cores busy. More would
          only slow each node down, toward the time limits of the product. -->
     <e2e.forks>3</e2e.forks>
@@ -89,10 +87,11 @@
          processor time, so it inlines only trivial methods, and the one without which SHA-256 takes twice as long: each search
          hashes for a second or two. A start-up cache at a fixed address needs no relocation. -->
     <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:CompileCommand=quiet -XX:CompileCommand=inline,java.lang.Integer::rotateRight -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</e2e.java.options>
+    <e2e.compilers>-XX:TieredStopAtLevel=1</e2e.compilers>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- With less inlining, the second compiler brings a test to its full speed much sooner. -->
     <both.compilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</both.compilers>
-    <!-- The second compiler pays only when the unit tests try all their cases. -->
+    <!-- The second compiler pays only with the long tests. -->
     <unit.compilers>-XX:TieredStopAtLevel=1</unit.compilers>
     <!-- Each JVM loads and compiles the program again. That pays only with the tests that wait for real timeouts. -->
     <unit.forks>2</unit.forks>
@@ -118,7 +117,13 @@
         <version>${project.version}</version>
         <scope>test</scope>
       </dependency>
-      <!-- These three decide the order of the modules, and add nothing to a class path. -->
+      <dependency>
+        <groupId>io.mq</groupId>
+        <artifactId>mq-testing</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
+      </dependency>
+      <!-- These four decide the order of the modules, and add nothing to a class path. -->
       <dependency>
         <groupId>io.mq</groupId>
         <artifactId>mq-client</artifactId>
@@ -148,6 +153,19 @@
       <dependency>
         <groupId>io.mq</groupId>
         <artifactId>mq-page</artifactId>
+        <version>${project.version}</version>
+        <type>pom</type>
+        <scope>test</scope>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>io.mq</groupId>
+        <artifactId>mq-dist</artifactId>
         <version>${project.version}</version>
         <type>pom</type>
         <scope>test</scope>
@@ -411,7 +429,7 @@
           <version>${maven-surefire.version}</version>
           <configuration>
             <includes>
-              <include>**/*Test.java</include>
+              <include>%regex[.*(${tests})\.class]</include>
             </includes>
             <excludedGroups>${tests.left.out}</excludedGroups>
             <forkCount>${unit.forks}</forkCount>
@@ -420,8 +438,11 @@
             <!-- Many tests provoke errors, whose stack traces would hide a real failure. -->
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <systemPropertyVariables>
-              <cases.stride>${cases.stride}</cases.stride>
+              <mq.costs>${test.costs}</mq.costs>
             </systemPropertyVariables>
+            <environmentVariables>
+              <TEST_JVM>${project.basedir}/${surefire.forkNumber}</TEST_JVM>
+            </environmentVariables>
             <properties>
               <configurationParameters>${test.concurrency}</configurationParameters>
             </properties>
@@ -524,84 +545,31 @@
       <id>e2e</id>
       <modules>
         <module>mqnode/page</module>
+        <module>build/dist</module>
       </modules>
       <properties>
-        <e2e.tests>**/*IT.java</e2e.tests>
-        <tests.left.out>soak &amp; !share-${share}</tests.left.out>
-        <cases.stride>1</cases.stride>
+        <tests>Test|IT</tests>
         <unit.compilers>${both.compilers}</unit.compilers>
         <unit.forks>3</unit.forks>
       </properties>
     </profile>
     <profile>
-      <!-- The tests of one tag, such as a share, may include no simulation or no end-to-end test. -->
-      <id>tagged</id>
-      <activation>
-        <property>
-          <name>groups</name>
-        </property>
-      </activation>
-      <properties>
-        <tests.required>false</tests.required>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Installs the archive on three throwaway servers; see docs/internals/contributing.md. -->
-      <id>hosts</id>
-      <properties>
-        <e2e.tests>**/ServersOnHosts.java</e2e.tests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Installs the chart in a context and namespace that must be named; see docs/internals/contributing.md. -->
-      <id>kubernetes</id>
-      <properties>
-        <e2e.tests>**/ClusterOnKubernetes.java</e2e.tests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Those of one class alone: mvn verify -Psoak -Dit.test=SoakIT -->
+      <!-- Use it as -Pe2e,soak. Soak tests may measure time, so they run alone, with the nodes as users run them. -->
       <id>soak</id>
-      <modules>
-        <module>mqnode/page</module>
-      </modules>
       <properties>
-        <e2e.tests>**/*IT.java</e2e.tests>
-        <!-- The tests tagged idle run after the others, one at a time: here, and in build/integration. -->
-        <tests.left.out>idle</tests.left.out>
-        <!-- A tag of end-to-end tests that the machine is too small for, among those tagged idle. -->
-        <soak.left.out/>
-        <cases.stride>1</cases.stride>
-        <unit.compilers>${both.compilers}</unit.compilers>
-        <unit.forks>3</unit.forks>
+        <tests>Soak</tests>
+        <e2e.forks>1</e2e.forks>
+        <e2e.compilers/>
+        <e2e.java.options/>
+        <unit.forks>1</unit.forks>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>alone</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <groups>idle</groups>
-                  <excludedGroups combine.self="override"/>
-                  <forkCount>1</forkCount>
-                  <reportNameSuffix>alone</reportNameSuffix>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <profile>
       <!-- mvn -Pdist package: one archive that needs no JDK. No test can stop an installation. -->
       <id>dist</id>
       <modules>
         <module>mqnode/page</module>
+        <module>build/dist</module>
       </modules>
       <properties>
         <maven.test.skip>true</maven.test.skip>

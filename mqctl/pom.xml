@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
 
   <artifactId>mqctl</artifactId>
@@ -54,6 +54,10 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-testing</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
@@ -74,6 +78,19 @@
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The module e2e uses the helpers of these tests. It needs this jar even in a build without tests. -->
+            <id>test-helpers</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
         <configuration>
           <archive>
             <!-- The jar names its libraries itself, so their order never changes. -->
@@ -133,36 +150,6 @@
       <properties>
         <product.directory>${stage}/mqctl/target</product.directory>
       </properties>
-    </profile>
-    <profile>
-      <!-- A staged build has no tests, so a first start need not download their libraries. -->
-      <id>in-place</id>
-      <activation>
-        <property>
-          <name>!stage</name>
-        </property>
-      </activation>
-      <dependencies>
-        <dependency>
-          <groupId>io.mq</groupId>
-          <artifactId>mq-junit</artifactId>
-        </dependency>
-        <dependency>
-          <groupId>org.jetbrains.pty4j</groupId>
-          <artifactId>pty4j</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>sqs</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>software.amazon.awssdk</groupId>
-          <artifactId>url-connection-client</artifactId>
-          <scope>test</scope>
-        </dependency>
-      </dependencies>
     </profile>
   </profiles>
 </project>

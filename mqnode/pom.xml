@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
 
   <artifactId>mqnode</artifactId>
@@ -64,6 +64,10 @@
       <groupId>org.openjdk.jol</groupId>
       <artifactId>jol-core</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-testing</artifactId>
     </dependency>
   </dependencies>
 
@@ -202,9 +206,8 @@
                 </goals>
                 <configuration>
                   <includes combine.self="override">
-                    <include>**/sim/**/*Test.java</include>
+                    <include>%regex[.*/sim/.*(${tests})\.class]</include>
                   </includes>
-                  <failIfNoTests>${tests.required}</failIfNoTests>
                   <!-- One JVM compiles the simulator once, with both compilers. The tests use all cores. -->
                   <forkCount>1</forkCount>
                   <!-- With a large young generation, most runs end before a collection would copy them. -->

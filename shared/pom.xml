@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.mq</groupId>
     <artifactId>mq</artifactId>
-    <version>0.12.0</version>
+    <version>0.13.0</version>
   </parent>
 
   <artifactId>mq-shared</artifactId>
@@ -26,6 +26,10 @@
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp-jvm</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
+      <artifactId>mq-testing</artifactId>
     </dependency>
   </dependencies>
 

@@ -15,7 +15,7 @@
     <dependency>
       <groupId>io.mq</groupId>
       <artifactId>mq-junit</artifactId>
-      <version>0.12.0</version>
+      <version>0.13.0</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -39,7 +39,7 @@ final class SourceTree {
   static List<Source> read() {
     Path root = root();
     List<Path> files = new ArrayList<>();
-    for (String module : List.of("client", "shared", "mqnode", "mqctl", "junit")) {
+    for (String module : List.of("client", "shared", "mqnode", "mqctl", "junit", "e2e")) {
       try (Stream<Path> walk = Files.walk(root.resolve(module).resolve("src"))) {
         walk.filter(p -> p.toString().endsWith(".java")).sorted().forEach(files::add);
       } catch (IOException e) {

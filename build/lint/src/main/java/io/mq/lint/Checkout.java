@@ -12,7 +12,16 @@ import java.util.stream.Stream;
 record Checkout(Path root) {
 
   private static final List<String> MODULES =
-      List.of("mqctl", "mqnode", "mqnode/page", "shared", "client", "junit", "build/lint");
+      List.of(
+          "mqctl",
+          "mqnode",
+          "mqnode/page",
+          "shared",
+          "client",
+          "junit",
+          "e2e",
+          "build/lint",
+          "build/testing");
 
   /** Returns the roots of all Java packages, those of tests too. */
   List<Path> sourceFolders() {

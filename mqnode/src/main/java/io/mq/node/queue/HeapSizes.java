@@ -4,7 +4,7 @@ import io.mq.node.queue.command.TopicSettings;
 import java.util.Map;
 
 /**
- * What each kind of state counts toward {@link QueueState#memoryBytes}. {@code QueueMemoryTest}
+ * What each kind of state counts toward {@link QueueState#memoryBytes}. {@code QueueMemoryIT}
  * compares the sums with the real heap. Stateless.
  *
  * <p>Nothing can refuse the end of a lease or a delay, or the move of a dead letter. So a message

@@ -3,7 +3,6 @@ package io.mq.node.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.Cases;
 import io.mq.node.queue.QueueState.DamagedException;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Query;
@@ -26,7 +25,7 @@ class ReferenceQueuesTest {
   private final PutBodies bodies = new PutBodies();
 
   static List<Long> seeds() {
-    return Cases.of(List.of(21L, 22L, 23L, 24L, 25L, 26L));
+    return List.of(21L, 22L, 23L, 24L, 25L, 26L);
   }
 
   @ParameterizedTest

@@ -3,7 +3,6 @@ package io.mq.node.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.mq.node.Cases;
 import io.mq.shared.id.NodeId;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -17,7 +16,7 @@ class QuorumTest {
   @Test
   void clever_arithmetic_agrees_with_a_slow_twin_on_random_inputs() {
     SplittableRandom random = new SplittableRandom(1);
-    for (int run = 0; run < Cases.of(50_000); run++) {
+    for (int run = 0; run < 50_000; run++) {
       Quorum quorum = new Quorum(voters(random, 1), voters(random, 0));
       SortedMap<NodeId, Long> reached = new TreeMap<>();
       SortedSet<NodeId> yes = new TreeSet<>();

@@ -37,7 +37,7 @@ class FoundBugsTest {
     "DISK, 2, 20, damage seen once hid a restarted log behind the old one: DamageTest",
     "DISK, 4, 20, a rotten mark left a gap before the entries and prevented a start: DamageTest",
     "NETWORK, 1200, 4, the simulator drained a topic while a delayed put was still on its way",
-    "OPERATOR, 40, 15, a late greeting made a founder record the wrong empty disk: OperatorTest"
+    "OPERATOR, 40, 15, a late greeting made a founder record the wrong empty disk: OperatorIT"
   })
   void a_seed_that_found_a_bug_stays_clean(
       Profile profile, long seed, long seconds, String whatWasWrong) {

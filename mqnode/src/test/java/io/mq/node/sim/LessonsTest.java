@@ -116,7 +116,7 @@ class LessonsTest {
   @Test
   void every_lesson_is_planted_or_there_is_a_reason_why_not() {
     SortedMap<Integer, List<String>> planted = new TreeMap<>();
-    MutantTest.mutants().forEach(mutant -> add(planted, mutant.lesson(), mutant.name()));
+    MutantIT.mutants().forEach(mutant -> add(planted, mutant.lesson(), mutant.name()));
     Mutants.ALL
         .keySet()
         .forEach(key -> add(planted, RuleMutants.lesson(key), RuleMutants.name(key)));

@@ -4,12 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.mq.node.Cases;
 import io.mq.node.sim.engine.Scheduler;
 import io.mq.node.sim.engine.Seeds;
 import io.mq.node.sim.machine.Assembly;
 import io.mq.node.sim.plan.Counters;
-import io.mq.node.sim.plan.FaultKind;
 import io.mq.node.sim.plan.Intervention;
 import io.mq.node.sim.plan.Profile;
 import io.mq.node.sim.plan.SimOptions;
@@ -17,20 +15,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Many seeds of every profile, and what makes the simulator trustworthy. */
+/** A few seeds of every profile, and what makes the simulator trustworthy. */
 class SimulationTest {
 
   private static final int FEW_SEEDS = 5;
-  private static final int MANY_SEEDS = 100;
   private static final long SHORT_NANOS = 15 * Scheduler.SECONDS;
   private static final long LONG_NANOS = 60 * Scheduler.SECONDS;
 
-  /** The part of the sweep that is quick enough for a plain {@code mvn verify}. */
+  /** The part of {@link SweepIT} that is quick enough for a plain {@code mvn verify}. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DEMO")
   void a_few_seeds_of_every_profile_break_no_promise(Profile profile) {
@@ -39,18 +35,8 @@ class SimulationTest {
     assertTrue(counters.committedEntries > 100 * FEW_SEEDS, "hardly anything was committed");
   }
 
-  @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DEMO")
-  @Tag("slow")
-  void many_seeds_of_every_profile_break_no_promise(Profile profile) {
-    Counters counters = sweep(profile, MANY_SEEDS);
-
-    assertTrue(counters.committedEntries > 100 * MANY_SEEDS, "hardly anything was committed");
-    assertEvenRareFaultsStruck(profile, counters);
-  }
-
   /** Runs the first seeds of a profile, and fails if one of them breaks a promise. */
-  private static Counters sweep(Profile profile, int seeds) {
+  static Counters sweep(Profile profile, int seeds) {
     Counters counters = new Counters();
     LongStream.rangeClosed(1, seeds)
         .parallel()
@@ -67,22 +53,10 @@ class SimulationTest {
     return counters;
   }
 
-  private static void assertEvenRareFaultsStruck(Profile profile, Counters counters) {
-    if (profile == Profile.DISK) {
-      assertTrue(counters.repairs > 15, "hardly any damaged disk was repaired");
-    }
-    if (profile != Profile.OPERATOR) {
-      assertTrue(counters.sharedRequests > 100, "hardly any request was shared");
-    }
-    for (FaultKind kind : profile.kinds()) {
-      assertTrue(counters.faults(kind) > 5, kind + " hardly ever struck");
-    }
-  }
-
   @Test
   void addresses_that_change_amid_crashes_and_changes_of_members_break_no_promise() {
     int recorded = 0;
-    for (long seed = 1; seed <= Cases.of(20); seed++) {
+    for (long seed = 1; seed <= 20; seed++) {
       StringBuilder moves = new StringBuilder();
       for (int i = 1; i * 150L * Scheduler.MILLIS < SHORT_NANOS; i++) {
         moves.append(i * 150).append("ms move n").append(i % 3 + 1).append(';');
@@ -98,7 +72,7 @@ class SimulationTest {
       // Answers to the simulated operator begin with the leader's name.
       recorded += (int) trace.stream().filter(line -> line.matches(".* op +done: .*")).count();
     }
-    assertTrue(recorded > Cases.of(100), "only " + recorded + " moves were recorded");
+    assertTrue(recorded > 100, "only " + recorded + " moves were recorded");
   }
 
   @Test

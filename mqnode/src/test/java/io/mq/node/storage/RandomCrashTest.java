@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.node.Cases;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.Frame;
 import io.mq.node.raft.HardState;
@@ -185,7 +184,7 @@ final class RandomCrashTest {
   @Test
   void givenCrashesAtRandomPoints_whenReopened_thenEveryForcedBatchSurvivesWhole()
       throws IOException {
-    for (int seed = 0; seed < Cases.of(400); seed++) {
+    for (int seed = 0; seed < 400; seed++) {
       History history = new History(seed);
       for (int life = 0; life < 12; life++) {
         history.live(20, 60);
@@ -199,7 +198,7 @@ final class RandomCrashTest {
   void givenARandomBitFlip_whenOpened_thenForcedDataIsReportedAsDamagedAndNeverCut()
       throws IOException {
     int reported = 0;
-    for (int seed = 0; seed < Cases.of(150); seed++) {
+    for (int seed = 0; seed < 150; seed++) {
       History history = new History(seed);
       history.live(40, -1);
       history.recover().close();
@@ -229,7 +228,7 @@ final class RandomCrashTest {
         }
       }
     }
-    assertTrue(reported > Cases.of(300), "only " + reported + " flips hit anything");
+    assertTrue(reported > 300, "only " + reported + " flips hit anything");
   }
 
   /** Returns the end of the last batch, segment header or owner record. */

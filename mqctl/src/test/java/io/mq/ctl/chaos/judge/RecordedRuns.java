@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Folders of real runs, which end-to-end tests have saved. Each is a zip file. */
 public final class RecordedRuns {
 
-  private static final Path ARCHIVES = Path.of("src/test/runs");
+  private static final Path ARCHIVES = Path.of("../mqctl/src/test/runs");
 
   private RecordedRuns() {}
 

@@ -3,7 +3,6 @@ package io.mq.ctl.checker.workload;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.Cases;
 import io.mq.shared.check.CheckReport;
 import io.mq.shared.check.CheckSettings;
 import io.mq.shared.check.Model;
@@ -33,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class WorkloadComparisonTest {
 
-  private static final int HISTORIES = Integer.getInteger("histories", Cases.of(5_000));
+  private static final int HISTORIES = Integer.getInteger("histories", 5_000);
   private static final CheckSettings SETTINGS =
       new CheckSettings(0, Long.MAX_VALUE, Long.MAX_VALUE);
 

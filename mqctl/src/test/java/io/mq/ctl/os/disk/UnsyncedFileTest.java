@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.Cases;
 import io.mq.ctl.os.disk.TornWrite.Tear;
 import java.io.IOException;
 import java.util.Arrays;
@@ -85,7 +84,7 @@ final class UnsyncedFileTest {
 
   @Test
   void random_operations_lose_no_synced_byte_and_invent_none() throws IOException {
-    for (int seed = 0; seed < Cases.of(2_000); seed++) {
+    for (int seed = 0; seed < 2_000; seed++) {
       SplittableRandom random = new SplittableRandom(seed);
       synced(filled(random.nextInt(3 * PAGE), 100));
       Promise promise = new Promise(disk.bytes, new Promise.Commits());

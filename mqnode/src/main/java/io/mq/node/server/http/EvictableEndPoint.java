@@ -26,7 +26,7 @@ import org.eclipse.jetty.websocket.core.WebSocketConnection;
  *
  * <p>This uses Jetty's internal {@link HttpConnection}, because only its parser tells an idle
  * connection from a half-received request. Idle connections could otherwise take all files, and
- * hold up {@code /livez} until they time out. {@code ConnectionPoolTest} checks the parser's states
+ * hold up {@code /livez} until they time out. {@code ConnectionPoolIT} checks the parser's states
  * after an upgrade of Jetty.
  *
  * <p>Whenever the connection begins to wait, it tells the {@link ConnectionMemory} what it holds.

@@ -14,7 +14,7 @@ import org.eclipse.jetty.server.internal.HttpConnection;
 
 /**
  * Estimates the heap that Jetty holds for the request line, headers and trailers of a connection.
- * The factors are measured, for the most expensive input of each kind; {@code HostLimitsTest} sends
+ * The factors are measured, for the most expensive input of each kind; {@code HostLimitsIT} sends
  * such input to a small heap. Other threads may get an estimate that is slightly out of date.
  */
 final class MeteredParser extends HttpParser {

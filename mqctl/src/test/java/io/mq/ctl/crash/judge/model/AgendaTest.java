@@ -32,7 +32,7 @@ class AgendaTest {
   }
 
   private static List<Item<CrashState>> states(CallLog log) {
-    return Agenda.ofStates(CrashStates.of(log, CrashStatesTest.LINUX, false));
+    return Agenda.ofStates(CrashStates.of(log, CrashStatesIT.LINUX, false));
   }
 
   private static <T, R> Set<R> all(List<Item<T>> items, Function<Item<T>, R> part) {

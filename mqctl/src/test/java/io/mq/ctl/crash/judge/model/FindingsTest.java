@@ -1,6 +1,6 @@
 package io.mq.ctl.crash.judge.model;
 
-import static io.mq.ctl.crash.judge.model.CrashStatesTest.LINUX;
+import static io.mq.ctl.crash.judge.model.CrashStatesIT.LINUX;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;

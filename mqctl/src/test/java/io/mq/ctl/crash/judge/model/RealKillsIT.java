@@ -47,7 +47,7 @@ class RealKillsIT {
     Run whole = prepare(program, CALLS);
     CallLog log = record(whole, Intervention.NONE).log();
     assertEquals(read(whole.data()), Program.texts(log.last()));
-    List<CrashState> states = CrashStates.of(log, CrashStatesTest.LINUX, false);
+    List<CrashState> states = CrashStates.of(log, CrashStatesIT.LINUX, false);
 
     for (int calls : new Random(seed).ints(4, 0, CALLS).toArray()) {
       Run killed = prepare(program, calls);
@@ -65,7 +65,7 @@ class RealKillsIT {
     StateFolder shown = new StateFolder(Roots.of(List.of(folder)), false);
     CallLog log = Program.random(seed, CALLS).log();
 
-    for (CrashState state : CrashStates.of(log, CrashStatesTest.LINUX, true)) {
+    for (CrashState state : CrashStates.of(log, CrashStatesIT.LINUX, true)) {
       shown.showIn(state.folder(), folder);
       assertEquals(Program.texts(state.folder()), read(folder), state::toString);
     }

@@ -1,0 +1,119 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Each program in {@code examples/programs} and {@code e2e/src/test/programs} gets the right
+ * verdict, for the right reason.
+ */
+class ProgramVerdictsIT {
+
+  @TempDir Path folder;
+  @TempDir Path programs;
+
+  /**
+   * A program.
+   *
+   * @param sentence a pattern for the beginning of the verdict
+   */
+  record Program(String name, String faults, int seconds, String sentence) {
+    @Override
+    public String toString() {
+      return name;
+    }
+  }
+
+  private static final Program UNUSUAL_ANSWERS = new Program("refuses-with-200", "none", 6, "OK ");
+  private static final Program RACE =
+      new Program("double-get", "none", 6, "VIOLATION No fault needed: values came out twice");
+
+  static Stream<Program> quick() {
+    return Stream.of(UNUSUAL_ANSWERS, RACE);
+  }
+
+  static Stream<Program> all() {
+    return Stream.of(
+        UNUSUAL_ANSWERS,
+        RACE,
+        new Program("single", "pause", 10, "OK "),
+        new Program("empty-as-400", "pause", 10, "OK "),
+        new Program("stalls", "none", 10, "VIOLATION No fault needed: the system stalled"),
+        new Program("parent-config", "partition", 16, "VIOLATION "),
+        // If the queue happens to be empty at each kill, only its topic is lost.
+        new Program(
+            "forgets",
+            "kill",
+            16,
+            "VIOLATION (Acknowledged values are gone|A topic was created twice).* Before that, "),
+        new Program("stale-leader", "partition", 20, "VIOLATION .* Before that, "));
+  }
+
+  @ParameterizedTest
+  @MethodSource("quick")
+  void two_programs_are_judged_rightly(Program program) throws Exception {
+    judge(program, "1");
+  }
+
+  @ParameterizedTest
+  @MethodSource("all")
+  @Tag("soak")
+  @Tag("long")
+  void all_programs_are_judged_rightly_with_three_seeds(Program program) throws Exception {
+    judge(program, "1..3");
+  }
+
+  private void judge(Program program, String seeds) throws Exception {
+    Path file = allPrograms().resolve(program.name() + ".yaml");
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.run(
+              "-q chaos run --minimum 20 --interval 4s -f %s --faults %s --duration %ds --seed %s --runs %s"
+                  .formatted(file, program.faults(), program.seconds(), seeds, folder));
+
+      List<String> verdicts = run.out().lines().filter(line -> line.contains("-seed")).toList();
+      assertEquals(seeds.length() == 1 ? 1 : 3, verdicts.size(), run.toString());
+      verdicts.forEach(line -> assertTrue(line.matches(".*: " + program.sentence() + ".*"), line));
+    }
+  }
+
+  /** Copies the programs into one folder, because they all import the example {@code naive.py}. */
+  private Path allPrograms() throws IOException {
+    for (Path source :
+        List.of(Tool.naiveProgram().getParent(), Tool.root().resolve("e2e/src/test/programs"))) {
+      try (Stream<Path> files = Files.list(source)) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          Files.copy(file, programs.resolve(file.getFileName()));
+        }
+      }
+    }
+    return programs;
+  }
+
+  @Test
+  void a_grader_writes_a_table_and_judges_no_program_twice() throws Exception {
+    Path file = Tool.naiveProgram().resolveSibling("double-get.yaml");
+    try (Tool mqctl = new Tool()) {
+      for (String expected : List.of("failed without faults: ", "1 program judged already")) {
+        Ended grade = mqctl.run("chaos grade " + file + " --runs " + folder);
+
+        assertTrue(grade.done().contains("0 of 5  failed calm"), grade.toString());
+        assertTrue(grade.err().contains(expected), grade.toString());
+      }
+      assertEquals(2, Files.readAllLines(folder.resolve("grades.csv")).size());
+      assertTrue(Files.readString(folder.resolve("grades.html")).contains("/report.html\">"));
+    }
+  }
+}

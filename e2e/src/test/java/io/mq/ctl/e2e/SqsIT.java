@@ -1,0 +1,304 @@
+package io.mq.ctl.e2e;
+
+import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.events.FaultOutcome;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.core.SdkBytes;
+import software.amazon.awssdk.services.sqs.SqsClient;
+import software.amazon.awssdk.services.sqs.model.Message;
+import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
+import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
+import software.amazon.awssdk.services.sqs.model.QueueDoesNotExistException;
+import software.amazon.awssdk.services.sqs.model.ReceiveMessageRequest;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchRequestEntry;
+import software.amazon.awssdk.services.sqs.model.SendMessageBatchResponse;
+import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
+
+/** Unmodified AWS SDKs at the one address that all nodes share. */
+@Timeout(600)
+class SqsIT {
+
+  private static final Path SCRIPTS = Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e");
+
+  private static Tool mqctl;
+  private static String endpoint;
+  private static SqsClient sqs;
+
+  @BeforeAll
+  static void start() throws Exception {
+    mqctl = new Tool();
+    mqctl.run("cluster up -n 3 --name demo").done();
+    endpoint = "http://127.0.0.1:" + mqctl.written("demo").number("sharedPort");
+    sqs = SqsClients.client(endpoint);
+  }
+
+  @AfterEach
+  void deleteQueues() {
+    sqs.listQueues().queueUrls().forEach(url -> sqs.deleteQueue(queue -> queue.queueUrl(url)));
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    sqs.close();
+    mqctl.close();
+  }
+
+  private static String create(String name, Map<QueueAttributeName, String> attributes) {
+    return create(sqs, name, attributes);
+  }
+
+  private static String create(
+      SqsClient client, String name, Map<QueueAttributeName, String> attributes) {
+    return client.createQueue(queue -> queue.queueName(name).attributes(attributes)).queueUrl();
+  }
+
+  private List<Message> receive(String queue) {
+    return sqs.receiveMessage(receive ->
+            receive
+                .queueUrl(queue)
+                .maxNumberOfMessages(10)
+                .waitTimeSeconds(5)
+                .messageAttributeNames("All"))
+        .messages();
+  }
+
+  @Test
+  void the_sdk_for_java_sends_receives_extends_deletes_and_gets_dead_letters() {
+    String dead = create("dead", Map.of());
+    String policy =
+        "{\"deadLetterTargetArn\":\"arn:aws:sqs:us-east-1:000000000000:dead\","
+            + "\"maxReceiveCount\":2}";
+    String orders = create("orders", Map.of(QueueAttributeName.REDRIVE_POLICY, policy));
+    assertEquals(endpoint + "/000000000000/orders", orders);
+
+    Map<String, MessageAttributeValue> attributes = new HashMap<>();
+    attributes.put(
+        "City", MessageAttributeValue.builder().dataType("String").stringValue("Ulm").build());
+    attributes.put(
+        "Size", MessageAttributeValue.builder().dataType("Number").stringValue("3").build());
+    attributes.put(
+        "Key",
+        MessageAttributeValue.builder()
+            .dataType("Binary")
+            .binaryValue(SdkBytes.fromByteArray(new byte[] {0, -1}))
+            .build());
+    SendMessageResponse sent =
+        sqs.sendMessage(
+            message -> message.queueUrl(orders).messageBody("ü 😀").messageAttributes(attributes));
+    Message first = receive(orders).getFirst();
+    assertEquals("ü 😀", first.body());
+    assertEquals(attributes, first.messageAttributes());
+    assertEquals(sent.messageId(), first.messageId());
+
+    sqs.changeMessageVisibility(change ->
+        change.queueUrl(orders).receiptHandle(first.receiptHandle()).visibilityTimeout(0));
+    Message again = receive(orders).getFirst();
+    assertEquals(sent.messageId(), again.messageId());
+    sqs.changeMessageVisibility(change ->
+        change.queueUrl(orders).receiptHandle(again.receiptHandle()).visibilityTimeout(0));
+    assertEquals(List.of(), sqs.receiveMessage(receive -> receive.queueUrl(orders)).messages());
+    Message letter = receive(dead).getFirst();
+    assertEquals(sent.messageId(), letter.messageId());
+    sqs.deleteMessage(delete -> delete.queueUrl(dead).receiptHandle(letter.receiptHandle()));
+
+    List<SendMessageBatchRequestEntry> entries =
+        List.of(
+            SendMessageBatchRequestEntry.builder().id("a").messageBody("one").build(),
+            SendMessageBatchRequestEntry.builder()
+                .id("b")
+                .messageBody("two")
+                .delaySeconds(901)
+                .build());
+    SendMessageBatchResponse batch =
+        sqs.sendMessageBatch(send -> send.queueUrl(orders).entries(entries));
+    assertEquals("a", batch.successful().getFirst().id());
+    assertEquals("InvalidParameterValue", batch.failed().getFirst().code());
+    sqs.purgeQueue(purge -> purge.queueUrl(orders));
+    assertThrows(
+        QueueDoesNotExistException.class, () -> sqs.getQueueUrl(get -> get.queueName("none")));
+  }
+
+  @Test
+  void given_a_new_leader_then_a_retried_receive_gets_the_same_messages() throws Exception {
+    String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
+    sqs.sendMessage(send ->
+        send.queueUrl(orders).messageBody("a").messageGroupId("g").messageDeduplicationId("1"));
+    ReceiveMessageRequest receive =
+        ReceiveMessageRequest.builder()
+            .queueUrl(orders)
+            .receiveRequestAttemptId("first")
+            .visibilityTimeout(300) // The restart may outlast the default.
+            .build();
+    Message first = sqs.receiveMessage(receive).messages().getFirst();
+
+    mqctl.run("kill-leader").done();
+    mqctl.run("start all").done();
+
+    assertEquals(List.of(first), sqs.receiveMessage(receive).messages());
+  }
+
+  @Test
+  void chaos_runs_judge_the_cluster_through_an_sdk(@TempDir Path runs) throws Exception {
+    RequiredProgram.requirePythonModule("boto3");
+    // Each kill waits until the cluster serves. At fixed times, kills can keep the nodes of a busy
+    // machine restarting for the whole run, which then has too few operations for a verdict.
+    Path schedule =
+        Files.writeString(
+            runs.resolve("schedule.yaml"),
+            """
+            duration: 5m
+            linger: 3s
+            faults:
+              - {after: 3s, kind: kill, nodes: leader, for: 1s}
+              - {after: 3s, kind: kill, nodes: majority, for: 1s}
+              - {after: 3s, kind: kill, nodes: follower, for: 1s}
+            """);
+    Tool.Ended run =
+        mqctl.run(
+            "chaos run --workload sqs -c 3 --minimum 20 --schedule %s --runs %s"
+                .formatted(schedule, runs));
+
+    LiveRun.ok(run, runs).hasSeen(FaultOutcome.class, it -> it.problem().isEmpty());
+    assertTrue(run.out().contains("all linearizable"), "no checker has judged it: " + run);
+    assertEquals(
+        "[]",
+        mqctl.run("topic list -o json --timeout 1m").done(),
+        "the queues of the run are deleted");
+  }
+
+  @Test
+  void boto3_speaks_the_query_protocol_with_the_same_results() throws Exception {
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "boto3");
+    Path script = SCRIPTS.resolve("sqs.py");
+    Process python =
+        // Debian's Python has Debian's boto3, which still speaks the query protocol.
+        new ProcessBuilder("/usr/bin/python3", script.toString(), endpoint)
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(python.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertTrue(python.waitFor(10, TimeUnit.SECONDS));
+    assertEquals("done", output.strip());
+  }
+
+  @Test
+  void given_the_leader_killed_four_times_then_no_sdk_loses_or_repeats_a_message()
+      throws Exception {
+    assertKillsGoUnnoticed(sdks(sqs, endpoint), 4, Duration.ZERO);
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("long")
+  void given_the_leader_killed_every_five_seconds_for_two_minutes_then_no_sdk_notices()
+      throws Exception {
+    assertKillsGoUnnoticed(sdks(sqs, endpoint), 24, Duration.ofSeconds(4));
+  }
+
+  /** The control experiment: the same clients notice what the cluster hides from them. */
+  @Test
+  @Tag("soak")
+  @Tag("extras")
+  @Timeout(900)
+  void given_an_emulator_killed_as_often_then_the_sdks_notice() throws Exception {
+    Path example = Tool.root().resolve("examples/systems/sqs");
+    assumeTrue(Files.exists(example.resolve("lib")), "no ElasticMQ");
+    try (Tool tool = new Tool()) {
+      tool.run("cluster up -f " + example.resolve("cluster.yaml")).done();
+      String url = tool.clientUrls("sqs").getFirst();
+      try (SqsClient emulator = SqsClients.client(url)) {
+        SqsClients clients = sdks(emulator, url);
+
+        killLeaders(tool, clients, 24, Duration.ofSeconds(4));
+
+        assertNotEquals(Set.of(), clients.failures());
+      }
+    }
+  }
+
+  @Test
+  void given_the_leader_killed_four_times_then_groups_stay_in_order() throws Exception {
+    String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
+    SqsClients clients = new SqsClients(sqs, orders, null);
+    clients.start(4);
+    assertKillsGoUnnoticed(clients, 4, Duration.ZERO);
+    assertEquals(Set.of(), clients.outOfOrder());
+  }
+
+  /** Starts clients with the SDKs for Java, Python and, if it is installed, JavaScript. */
+  private static SqsClients sdks(SqsClient client, String url)
+      throws IOException, InterruptedException {
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "boto3");
+    String dead = create(client, "dead", Map.of());
+    String policy =
+        "{\"deadLetterTargetArn\":\"arn:aws:sqs:us-east-1:000000000000:dead\","
+            + "\"maxReceiveCount\":3}";
+    String orders = create(client, "orders", Map.of(QueueAttributeName.REDRIVE_POLICY, policy));
+    SqsClients clients = new SqsClients(client, orders, dead);
+    clients.start(2);
+    clients.start(
+        new ProcessBuilder(
+            "/usr/bin/python3", SCRIPTS.resolve("sqs-clients.py").toString(), url, orders, dead));
+    Path modules = Tool.root().resolve("target/npm/node_modules");
+    if (Files.exists(modules.resolve("sqs-consumer"))) {
+      String script = SCRIPTS.resolve("sqs-clients.cjs").toString();
+      ProcessBuilder node = new ProcessBuilder("node", script, url, orders, dead);
+      node.environment().put("NODE_PATH", modules.toString());
+      node.environment().put("NODE_NO_WARNINGS", "1");
+      clients.start(node);
+    }
+    return clients;
+  }
+
+  private static void assertKillsGoUnnoticed(SqsClients clients, int kills, Duration minPause)
+      throws Exception {
+    killLeaders(mqctl, clients, kills, minPause);
+    assertEquals(Set.of(), clients.failures(), "the SDKs hide all failovers");
+    assertEquals(Set.of(), clients.missing());
+    assertEquals(List.of(), clients.processedTwice());
+  }
+
+  private static void killLeaders(Tool tool, SqsClients clients, int times, Duration minPause)
+      throws Exception {
+    try {
+      waitFor("all SDKs send").until(clients::haveAllSent);
+      for (int kill = 1; kill <= times; kill++) {
+        long begun = System.nanoTime();
+        int before = clients.sentCount();
+        waitFor("100 messages before kill " + kill)
+            .until(() ->
+                clients.sentCount() > before + 100
+                    && System.nanoTime() - begun > minPause.toNanos());
+        tool.run("kill-leader").done();
+        tool.run("start all").done();
+      }
+      // Longer than the visibility timeout, for messages whose response was lost.
+      clients.finish(Duration.ofMinutes(2));
+      System.out.println(times + " leaders killed under SQS clients; " + clients.summary());
+    } finally {
+      clients.stop();
+    }
+  }
+}

@@ -1,0 +1,295 @@
+package io.mq.ctl.e2e;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.judge.Symptom;
+import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.history.History;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.HistoryReader;
+import io.mq.shared.history.Operation;
+import io.mq.shared.json.Json;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Systems that others wrote, as in {@code examples/systems}. */
+class SystemsIT {
+
+  private static final Path EXAMPLES = Tool.root().resolve("examples/systems");
+
+  @TempDir Path folder;
+
+  @BeforeEach
+  void require_python() {
+    RequiredProgram.find("python3");
+  }
+
+  @Test
+  void etcd_on_the_proxies_serves_on_without_its_isolated_leader() throws Exception {
+    RequiredProgram.find("etcd");
+    Path cluster = Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e/etcd-on-proxies.yaml");
+
+    Ended run = judge(cluster.toString(), "lin-kv", schedule("isolate", "leader", "8s", "11s"));
+
+    LiveRun.ok(run, folder).hasEffective(1, "isolate").isRecordedAs("linearizable");
+    assertTrue(logs().contains("stepped down to follower since quorum is not active"), this::logs);
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("share-6")
+  void etcd_gives_a_wiped_member_its_data_back() throws Exception {
+    RequiredProgram.find("etcd");
+
+    Ended run = judge("etcd/cluster.yaml", "g-set", "-c 3 " + schedule("wipe", "n2", "1s", "4s"));
+
+    LiveRun.ok(run, folder).hasEffective(1, "wipe");
+    assertTrue(logs().contains("removed member"), this::logs);
+  }
+
+  @Test
+  void an_isolated_primary_of_postgresql_commits_nothing() throws Exception {
+    RequiredProgram.find("psql");
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "psycopg2");
+
+    Ended run =
+        judge(
+            "postgresql/cluster.yaml",
+            "lin-kv",
+            "-c 3 " + schedule("isolate", "leader", "4s", "6s"));
+
+    LiveRun.ok(run, folder).hasEffective(1, "isolate");
+    History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
+    // The last reads, which the standbys refuse, have gone to the primary.
+    assertTrue(
+        history.operations().stream()
+            .noneMatch(each ->
+                each.process().startsWith("drain") && each.outcome() != Operation.Outcome.OK));
+    FaultEvent begin = history.faults().getFirst();
+    assertEquals(
+        List.of(),
+        history.operations().stream()
+            .filter(each -> each.f().equals("write") && each.outcome() == Operation.Outcome.OK)
+            .filter(each ->
+                each.callIndex() > begin.index()
+                    && each.returnNanos() < begin.timeNanos() + 4_000_000_000L)
+            .toList());
+  }
+
+  @Test
+  void setup_runs_until_it_has_succeeded_once_and_knows_the_proxies() throws Exception {
+    Path cluster = folder.resolve("cluster.yaml");
+    Path server = Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e/relay-server.py");
+    Files.writeString(
+        cluster,
+        """
+        name: once
+        nodes: 1
+        peers_dial: port
+        user: nobody
+        files: {server.py: "", etc/where: "{folder} {peer_port}"}
+        command: [sh, -c, 'touch etc/mine && exec /usr/bin/python3 {data}/server.py eager none {port}']
+        setup: [sh, -c, 'cat {folder}/permit && echo {n1.peer_port} >> {folder}/calls']
+        client: [python3, '%s', client]
+        """
+            .formatted(server)
+            .replace("\"\"", Json.write(Files.readString(server))));
+    try (Tool mqctl = new Tool()) {
+      Ended failed = mqctl.run("cluster up -f " + cluster);
+      assertEquals(1, failed.status(), failed.toString());
+      assertTrue(
+          failed.err().matches("(?s).*setup command failed with exit code 1.*permit.*"),
+          failed.err());
+
+      Files.createFile(folder.resolve("permit"));
+      mqctl.run("cluster up --name once").done();
+      mqctl.run("cluster up --name once").done();
+
+      Path data = mqctl.state().resolve("mqctl/clusters/once/n1/data").toRealPath();
+      String calls = Files.readString(folder.resolve("calls")).strip();
+      assertEquals(folder + " " + calls, Files.readString(data.resolve("etc/where")));
+      String self = System.getProperty("user.name");
+      assertEquals(
+          self.equals("root") ? "nobody" : self,
+          Files.getOwner(data.resolve("etc/mine")).getName());
+
+      mqctl.run("--no-input cluster down once --purge").done();
+      assertFalse(Files.exists(data));
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("share-6")
+  void zookeeper_keeps_its_data_when_the_leader_is_killed() throws Exception {
+    Path cluster = folder.resolve("cluster.yaml");
+    String text = Files.readString(zookeeper().resolve("cluster.yaml"));
+    Files.writeString(
+        cluster,
+        text.replace("nodes: 5", "nodes: 3")
+            .replace("{folder}", zookeeper().toString())
+            .replace("client.py", zookeeper().resolve("client.py").toString()));
+
+    Ended run = judge(cluster.toString(), "g-set", schedule("kill", "leader", "1s", "10s"));
+
+    LiveRun.ok(run, folder).hasEffective(1, "kill");
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("idle")
+  void zookeeper_3_9_3_loses_data_when_a_stale_node_becomes_the_leader() throws Exception {
+    String kills = "--rate 10 --schedule " + zookeeper().resolve("kills.yaml");
+
+    Ended run = judge("zookeeper/cluster.yaml", "g-set", kills);
+
+    assertEquals(4, run.status(), run.toString());
+    // The stale node has the gap. Whether all others get it depends on who wins the election.
+    assertTrue(run.out().matches("(?s).*(LOST|MISSING) in \\S*g-set.*"), run.toString());
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("idle")
+  void etcd_that_serves_stale_reads_is_found_out() throws Exception {
+    RequiredProgram.find("etcd");
+    Path example = EXAMPLES.resolve("etcd");
+    Path cluster = folder.resolve("cluster.yaml");
+    String text = Files.readString(example.resolve("cluster.yaml"));
+    String client = "env, STALE_READS=1, python3, " + example.resolve("client.py");
+    Files.writeString(
+        cluster,
+        text.replace("python3, client.py", client)
+            .replace("member.py", example.resolve("member.py").toString()));
+
+    // A partition must outlast an election of etcd, or no write overtakes the node that is cut off.
+    Ended run =
+        judge(
+            cluster.toString(),
+            "lin-kv",
+            "--faults partition --interval 8s --for 6s --duration 25s");
+
+    LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT).hasFound("STALE_READ");
+  }
+
+  @Test
+  @Tag("soak")
+  @Tag("idle")
+  void a_lock_of_etcd_does_not_survive_a_pause_of_its_holder() throws Exception {
+    RequiredProgram.find("etcd");
+
+    Ended run =
+        judge("etcd/cluster.yaml", "lock", "--faults client-pause --interval 8s --duration 40s");
+
+    LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT).hasFound("HELD_TWICE");
+  }
+
+  @Test
+  void maelstrom_nodes_that_keep_values_to_themselves_are_found_out() throws Exception {
+    Path program = Tool.root().resolve("examples/maelstrom/local.py");
+    try (Tool mqctl = new Tool()) {
+      Ended run =
+          mqctl.run(
+              "",
+              "chaos",
+              "run",
+              "--maelstrom",
+              "python3 " + program,
+              "--workload",
+              "lin-kv",
+              "--duration",
+              "5s",
+              "--runs",
+              folder.toString());
+
+      LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT)
+          .hasFound("STALE_READ")
+          .isRecordedAs("stale-read");
+    }
+  }
+
+  @Test
+  void a_silent_server_without_a_client_is_told_which_api_was_expected() throws Exception {
+    Path cluster = folder.resolve("cluster.yaml");
+    Files.writeString(cluster, "nodes: 1\ncommand: [sleep, 1h]\n");
+    try (Tool mqctl = new Tool()) {
+      Ended up = mqctl.run("cluster up --timeout 5s -f " + cluster);
+
+      assertEquals(3, up.status(), up.toString());
+      assertTrue(up.err().contains("has neither client nor ready"), up.toString());
+    }
+  }
+
+  @Test
+  void a_system_without_a_leader_is_told_what_is_missing() throws Exception {
+    Path cluster = folder.resolve("cluster.yaml");
+    Files.writeString(
+        cluster,
+        "nodes: 1\ncommand: [sleep, 1h]\nclient: [python3, client.py]\nstart_timeout: 5s\n");
+    Files.writeString(
+        folder.resolve("client.py"),
+        """
+        import json, sys
+        for line in sys.stdin:
+            body = json.loads(line)["body"]
+            answer = {"type": body["type"] + "_ok", "role": "any", "in_reply_to": body["msg_id"]}
+            print(json.dumps({"body": answer}), flush=True)
+        """);
+    try (Tool mqctl = new Tool()) {
+      Ended up = mqctl.run("cluster up -f " + cluster);
+
+      assertEquals(3, up.status(), up.toString());
+      assertTrue(up.err().contains("none reported the role leader within 5000 ms"), up.toString());
+    }
+  }
+
+  /** Returns the folder of the example, if the servers were fetched as its README says. */
+  private static Path zookeeper() throws Exception {
+    Path example = EXAMPLES.resolve("zookeeper");
+    assumeTrue(Files.exists(example.resolve("lib/3.9.3")), "no ZooKeeper");
+    RequiredProgram.requirePythonModule("/usr/bin/python3", "kazoo");
+    return example;
+  }
+
+  /** Returns the options for a run with one fault, which begins after a second. */
+  private String schedule(String kind, String nodes, String time, String duration)
+      throws IOException {
+    String fault = "{at: 1s, kind: %s, nodes: %s, for: %s}".formatted(kind, nodes, time);
+    Path file = folder.resolve("schedule.yaml");
+    Files.writeString(file, "duration: " + duration + "\nfaults: [" + fault + "]\n");
+    return "--rate 100 --minimum 20 --schedule " + file;
+  }
+
+  private Ended judge(String cluster, String workload, String more) throws Exception {
+    try (Tool mqctl = new Tool()) {
+      return mqctl.run(
+          "chaos run -f %s --workload %s --runs %s %s"
+              .formatted(EXAMPLES.resolve(cluster), workload, folder, more));
+    }
+  }
+
+  private String logs() {
+    List<String> texts = new ArrayList<>();
+    try (Stream<Path> files = Files.list(folder.resolve("latest/logs"))) {
+      for (Path file : files.toList()) {
+        texts.add(Files.readString(file));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return String.join("\n", texts);
+  }
+}
