@@ -19,25 +19,18 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tries the judge on programs whose verdict is known: correct ones in several styles must be
- * acquitted, and guilty ones convicted for the right reason. {@code -Dcalibration.seeds=5} sets the
- * number of seeds of the whole suite, and {@code -Dcalibration.cases=kafka} selects from it.
+ * acquitted, and guilty ones convicted for the right reason. {@link CalibrationSoak} has many more.
  */
 class CalibrationIT {
 
   private static final Path PROGRAMS = Tool.root().resolve("e2e/src/test/resources/calibration");
-
-  /** The runs mostly wait. A small machine that is also busy needs fewer at once. */
-  private static final int CONCURRENT_RUNS = Integer.getInteger("calibration.runs", 28);
 
   /** The sample runs beside other tests. */
   private static final int CONCURRENT_SAMPLES = 3;
@@ -45,12 +38,11 @@ class CalibrationIT {
   /** Starting many at once would starve those that run. */
   private static final long STAGGER_MILLIS = 400;
 
-  private static final int OK = 0;
-  private static final int VIOLATION = 4;
-  private static final int UNDECIDED = 5;
+  static final int OK = 0;
+  static final int VIOLATION = 4;
 
-  private static final String PARTITIONED = "-n 3 --duration 8s";
-  private static final String CALM = "-n 3 --duration 4s --faults none";
+  static final String PARTITIONED = "-n 3 --duration 8s";
+  static final String CALM = "-n 3 --duration 4s --faults none";
 
   /**
    * A program and what must be said about it.
@@ -58,37 +50,15 @@ class CalibrationIT {
    * @param program its workload and traits; see node.py, and server.py for queues
    * @param reason a pattern that the output must contain
    */
-  private record Case(String program, String options, int status, String reason) {
+  record Case(String program, String options, int status, String reason) {
 
     boolean fits(Ended run) {
       return run.status() == status && Pattern.compile(reason).matcher(run.out()).find();
     }
   }
 
-  private static final List<String> STYLES =
-      List.of("eager", "lazy", "slow-start", "forking", "renaming");
-
-  private static final List<Case> HONEST =
-      List.of(
-          new Case("echo", PARTITIONED, OK, "all echoes right"),
-          new Case("unique-ids", PARTITIONED + " --availability total", OK, "all ids unique"),
-          new Case("broadcast", PARTITIONED, OK, "no element lost; effective faults: 1 partition"),
-          new Case("g-set", PARTITIONED, OK, "no element lost; effective faults: 1 partition"),
-          new Case("set-full", PARTITIONED, OK, "no element lost, [0-9]+ stable"),
-          new Case("bank", PARTITIONED, OK, "all totals right; effective faults: 1 partition"),
-          new Case("g-counter", PARTITIONED, OK, "all sums right; effective faults: 1 partition"),
-          new Case("pn-counter", PARTITIONED, OK, "all sums right; effective faults: 1 partition"),
-          new Case("lin-kv", PARTITIONED, OK, "all linearizable; effective faults: 1 partition"),
-          new Case("lock", PARTITIONED, OK, "no lock held twice; effective faults: 1 partition"),
-          new Case(
-              "txn-list-append", PARTITIONED, OK, "no anomaly that strict-serializable forbids;"),
-          new Case(
-              "txn-rw-register", PARTITIONED, OK, "no anomaly that strict-serializable forbids;"),
-          new Case("kafka", PARTITIONED, OK, "no message lost, all offsets consistent"),
-          new Case("queue", "", OK, "all linearizable; effective faults: 1 partition"));
-
   /** One of each kind of mistake that the judge has made. These run in every build. */
-  private static final List<Case> QUICK =
+  static final List<Case> QUICK =
       List.of(
           new Case("unique-ids mixed-types", PARTITIONED, OK, "all ids unique"),
           new Case("bank interleaves", CALM, VIOLATION, "WRONG_TOTAL.* the total must be 100"),
@@ -105,93 +75,12 @@ class CalibrationIT {
               VIOLATION,
               "(?s)MISSING.* missing on n"));
 
-  private static final List<Case> OTHERS =
-      List.of(
-          new Case("pn-counter eager", "-n 2 --duration 8s", OK, "effective faults: 1 partition"),
-          new Case("g-set late-init", CALM, OK, "no element lost"),
-          new Case("g-counter seq-kv", PARTITIONED, OK, "all sums right"),
-          new Case("echo shouts", CALM, VIOLATION, "WRONG_ECHO.* got back \"PLEASE"),
-          new Case("echo no-echo", CALM, VIOLATION, "the field echo is missing"),
-          new Case("echo extra-field", CALM, VIOLATION, "Maelstrom allows no field note"),
-          new Case("echo prints", CALM, VIOLATION, "not a message: starting"),
-          new Case(
-              "echo crashes", "-n 1 --duration 4s", VIOLATION, "exit code 1.*the tenth request"),
-          new Case(
-              "unique-ids half-fails",
-              "-n 1 --duration 5s",
-              UNDECIDED,
-              "n0 failed .* without any fault"),
-          new Case("unique-ids central", "-n 3 --availability total", VIOLATION, "UNAVAILABLE"),
-          new Case("broadcast gives-up", "-n 5", VIOLATION, "[Vv]alues .* are missing on"),
-          new Case("broadcast wrong-topology", CALM, VIOLATION, "type must be topology_ok"),
-          new Case("g-set selfish", CALM, VIOLATION, "No fault needed: values .* missing on"),
-          new Case("set-full selfish", CALM, VIOLATION, "MISSING: "),
-          new Case("set-full central flickers", CALM, OK, "of them stale for up to"),
-          new Case(
-              "set-full central flickers", CALM + " --linearizable", VIOLATION, "STALE_ELEMENT"),
-          new Case("set-full central", CALM + " --linearizable", OK, "none stale"),
-          new Case("bank overdraws", CALM, VIOLATION, "NEGATIVE_BALANCE"),
-          new Case("g-set joins", CALM, VIOLATION, "value must be a list"),
-          // Each node is fresh by chance, but hardly all of them.
-          new Case(
-              "g-counter seq-kv same-marker",
-              "-n 12 --duration 5s --faults none",
-              VIOLATION,
-              "WRONG_SUM"),
-          new Case("g-counter floats", CALM, VIOLATION, "value must be a whole number"),
-          new Case("pn-counter only-up", CALM, VIOLATION, "WRONG_SUM"),
-          new Case("lin-kv selfish", CALM, VIOLATION, "STALE_READ"),
-          new Case("lin-kv no-cas", CALM, UNDECIDED, "no cas succeeded"),
-          new Case("lock selfish lazy", CALM + " --topics 1", VIOLATION, "HELD_TWICE"),
-          new Case("lock generous lazy", CALM + " --topics 1", VIOLATION, "HELD_TWICE"),
-          new Case("txn-list-append selfish", CALM, VIOLATION, "INCOMPATIBLE_ORDER"),
-          new Case("txn-list-append false-aborts", CALM, VIOLATION, "G1a.* which failed"),
-          new Case(
-              "txn-list-append interleaves",
-              CALM + " --topics 1 --consistency read-uncommitted",
-              VIOLATION,
-              "G0.*dirty write"),
-          new Case(
-              "txn-rw-register selfish",
-              CALM + " --consistency read-committed",
-              OK,
-              "no anomaly that read-committed forbids \\(.* rules out"),
-          new Case("txn-rw-register selfish", CALM, VIOLATION, "rules out .*strict-serializable"),
-          new Case("kafka selfish", CALM, VIOLATION, "OFFSET_CONFLICT"),
-          new Case("kafka drops", CALM, VIOLATION, "LOST: "),
-          new Case("kafka rewinds", CALM, VIOLATION, "POLL_BACKWARD"),
-          new Case("kafka forgets-commits", "-n 1 --duration 15s", VIOLATION, "COMMIT_LOST"),
-          new Case("queue doubles", "--workload at-least-once-queue", OK, "no message lost"),
-          new Case("queue drops", "--workload at-least-once-queue", VIOLATION, "LOST: "),
-          new Case("queue doubles", "", VIOLATION, "DUPLICATE"),
-          new Case("queue takes-over forking renaming", "", VIOLATION, "FALSE_EMPTY|LOST"));
-
   @TempDir Path folder;
 
   @Test
   @Timeout(600)
   void a_sample_of_programs_gets_the_right_verdicts() throws Exception {
-    assertRightVerdicts(QUICK, 1, CONCURRENT_SAMPLES);
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  @Timeout(value = 2, unit = TimeUnit.HOURS)
-  void all_programs_get_the_right_verdicts() throws Exception {
-    Stream<Case> honest =
-        HONEST.stream()
-            .flatMap(each ->
-                STYLES.stream()
-                    .map(style ->
-                        new Case(each.program() + " " + style, each.options(), OK, each.reason())));
-    Pattern chosen = Pattern.compile(System.getProperty("calibration.cases", ""));
-    assertRightVerdicts(
-        Stream.concat(honest, Stream.concat(QUICK.stream(), OTHERS.stream()))
-            .filter(each -> chosen.matcher(each.program() + " " + each.options()).find())
-            .toList(),
-        Integer.getInteger("calibration.seeds", 1),
-        CONCURRENT_RUNS);
+    assertRightVerdicts(folder, QUICK, 1, CONCURRENT_SAMPLES);
   }
 
   @Test
@@ -220,7 +109,8 @@ class CalibrationIT {
     }
   }
 
-  private void assertRightVerdicts(List<Case> cases, int seeds, int atOnce) throws Exception {
+  static void assertRightVerdicts(Path folder, List<Case> cases, int seeds, int atOnce)
+      throws Exception {
     var _ = RequiredProgram.find("python3");
     List<Future<Optional<String>>> runs = new ArrayList<>();
     // A cluster costs more: it has a JVM for its proxies, and a process for each client.

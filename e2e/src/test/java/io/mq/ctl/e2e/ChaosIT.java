@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,27 +55,6 @@ class ChaosIT {
       assertEquals(
           run.out().replaceAll("\\S*-seed1", latest.toString()).strip(),
           mqctl.run("chaos check " + latest).done().strip());
-    }
-  }
-
-  @Test
-  @Execution(CONCURRENT)
-  @Tag("soak")
-  @Tag("share-4")
-  void a_naive_program_fails_within_a_minute() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      Ended run =
-          mqctl.run(
-              "chaos run -f "
-                  + Tool.naiveProgram()
-                  + " --faults kill,partition --interval 4s --duration 20s --rate 100 --runs "
-                  + folder);
-
-      assertEquals(4, run.status(), run.toString());
-      List<String> kinds = verdict().texts("kinds");
-      assertTrue(!Collections.disjoint(kinds, List.of("LOST", "DUPLICATE")), run.toString());
-      // Timing decides which of its bugs makes the headline, but each kind gets an explanation.
-      assertTrue(run.out().matches("(?s).*\\n  (also )?(LOST|DUPLICATE): \\S.*"), run.out());
     }
   }
 
@@ -360,26 +338,20 @@ class ChaosIT {
   @Test
   void a_long_fault_is_in_force_throughout_and_gone_soon_after_the_run_is_killed()
       throws Exception {
-    killARun(Duration.ofMinutes(2));
+    killARun(CLUSTER.take(), folder, Duration.ofMinutes(2));
   }
 
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void the_faults_of_a_killed_run_end_within_15_seconds() throws Exception {
-    killARun(Duration.ofSeconds(15));
-  }
-
-  private void killARun(Duration limit) throws Exception {
+  /** Kills a run amid its faults, and expects them to end within a limit. */
+  static void killARun(Tool mqctl, Path folder, Duration limit) throws Exception {
     Path schedule =
-        schedule(
+        Files.writeString(
+            folder.resolve("planned.yaml"),
             """
             duration: 10m
             faults:
               - {at: 500ms, kind: isolate, nodes: n2, for: 9m}
               - {at: 600ms, kind: pause, nodes: n3, for: 9m}
             """);
-    Tool mqctl = CLUSTER.take();
     Process run = mqctl.begin("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
     try {
       // Ask the run, not the process: on a busy machine, a pause can take several attempts, and the

@@ -15,25 +15,19 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clock faults on other programs: by hand, and on the correct programs of the calibration. */
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
 class ClocksIT {
 
-  private static final Path PROGRAMS = Tool.root().resolve("e2e/src/test/resources/calibration");
-  private static final Path RELAY =
-      Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e/relay-server.py");
-  private static final String HARMED = "a timed wait was harmed";
+  static final Path PROGRAMS = Tool.root().resolve("e2e/src/test/resources/calibration");
+  static final String HARMED = "a timed wait was harmed";
 
-  private static final String FAULTS =
+  static final String FAULTS =
       """
       duration: 6s
       faults:
@@ -47,8 +41,8 @@ class ClocksIT {
   @Test
   void one_node_keeps_a_wrong_time_through_a_power_loss_until_it_is_healed() throws IOException {
     Path file =
-        write(
-            "cluster.yaml",
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
             """
             nodes: 2
             sandbox: true
@@ -89,12 +83,13 @@ class ClocksIT {
   void a_program_that_never_reads_its_clock_is_not_acquitted() throws IOException {
     var _ = RequiredProgram.find("python3");
     Path schedule =
-        write(
-            "schedule.yaml",
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
             "duration: 1s\n"
                 + "faults: [{at: 0s, kind: clock-jump, nodes: n0, jumpMillis: 5, for: 1s}]");
 
-    Ended run = runMaelstrom("echo", "python3 -B -S '%s' echo", "-n 1 --schedule " + schedule);
+    Ended run =
+        runMaelstrom(folder, "echo", "python3 -B -S '%s' echo", "-n 1 --schedule " + schedule);
 
     LiveRun.undecided(run, folder)
         .hasSeen(ClockEvents.MovedClock.class, it -> it.moves() == 1 && it.movesRead() == 0)
@@ -103,77 +98,19 @@ class ClocksIT {
 
   @Test
   void a_server_with_timed_waits_in_c_python_and_java_is_acquitted() throws Exception {
-    queue_servers_of_all_styles_are_acquitted("eager");
+    assertQueueIsAcquitted(folder, "eager");
   }
 
-  @ParameterizedTest
-  @Tag("soak")
-  @Tag("share-6")
-  @ValueSource(strings = {"lazy", "slow-start", "forking", "renaming"})
-  void queue_servers_of_all_styles_are_acquitted(String style) throws Exception {
+  static void assertQueueIsAcquitted(Path folder, String style) throws Exception {
     assertAcquitted(
+        folder,
         "-B -S '%s' {node} {ip} {port} {internal_port} {n1.ip}:{n1.peer_port} queue %s"
             .formatted(PROGRAMS.resolve("server.py"), style),
         "client: [python3, -S, '%s']".formatted(PROGRAMS.resolve("client.py")));
   }
 
-  @ParameterizedTest
-  @Tag("soak")
-  @Tag("share-2")
-  @CsvSource({
-    "forking,lin-kv",
-    "daemon,unique-ids",
-    "slow-to-start,g-counter",
-    "renaming,pn-counter",
-    "eager,g-set",
-    "eager,broadcast",
-    "forking,echo",
-    "renaming,lock"
-  })
-  void relaying_servers_are_acquitted(String style, String workload) throws Exception {
-    assertAcquitted(
-        "'%s' %s none {ip}:{port} $(test {node} = n1 || echo {n1.ip}:{n1.port})"
-            .formatted(RELAY, style),
-        "client: [python3, '%s', client]\nworkload: %s".formatted(RELAY, workload));
-  }
-
-  /** They do not read the clock themselves, so a process beside them does. */
-  @ParameterizedTest
-  @Tag("soak")
-  @Tag("share-1")
-  @ValueSource(
-      strings = {
-        "echo",
-        "unique-ids",
-        "broadcast",
-        "g-set",
-        "set-full",
-        "bank",
-        "g-counter",
-        "pn-counter",
-        "lin-kv",
-        "lock",
-        "txn-list-append",
-        "txn-rw-register",
-        "kafka"
-      })
-  void nodes_for_maelstrom_are_acquitted(String workload) throws IOException {
-    Path script =
-        write(
-            "node.sh",
-            "(python3 '%s'; echo %s) & exec python3 -B -S \"$@\""
-                .formatted(PROGRAMS.resolve("waiter.py"), HARMED));
-
-    Ended run =
-        runMaelstrom(
-            workload,
-            "sh " + script + " '%s' " + workload,
-            "-n 3 --schedule " + write("schedule.yaml", FAULTS));
-
-    assertEquals(0, run.status(), run.toString());
-  }
-
-  private Ended runMaelstrom(String workload, String command, String options) throws IOException {
+  static Ended runMaelstrom(Path folder, String workload, String command, String options)
+      throws IOException {
     String words =
         "chaos run --rate 20 --minimum 5 --runs %s --workload %s %s --maelstrom"
             .formatted(folder, workload, options);
@@ -185,11 +122,11 @@ class ClocksIT {
   }
 
   /** Beside its server, n1 has timed waits in C, n2 in Python, and n3 in Java. */
-  private void assertAcquitted(String server, String fields) throws Exception {
+  static void assertAcquitted(Path folder, String server, String fields) throws Exception {
     var _ = RequiredProgram.find("python3");
-    compile(RequiredProgram.find("gcc"), "-static", "-o", "waiter", PROGRAMS + "/waiter.c");
+    compile(folder, RequiredProgram.find("gcc"), "-static", "-o", "waiter", PROGRAMS + "/waiter.c");
     Path jdk = Path.of(System.getProperty("java.home"), "bin");
-    compile(jdk.resolve("javac"), "-d", ".", PROGRAMS + "/Waiter.java");
+    compile(folder, jdk.resolve("javac"), "-d", ".", PROGRAMS + "/Waiter.java");
     String script =
         """
         (case {node} in
@@ -201,15 +138,16 @@ class ClocksIT {
         """
             .formatted(folder, PROGRAMS, jdk, HARMED, server);
     Path cluster =
-        write(
-            "cluster.yaml",
+        Files.writeString(
+            folder.resolve("cluster.yaml"),
             "nodes: 3\nsandbox: true\ncommand: %s\n%s\n"
                 .formatted(Json.write(List.of("sh", "-c", script)), fields));
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
               "chaos run -c 3 --rate 50 --minimum 10 -f %s --schedule %s --runs %s"
-                  .formatted(cluster, write("schedule.yaml", FAULTS), folder));
+                  .formatted(
+                      cluster, Files.writeString(folder.resolve("schedule.yaml"), FAULTS), folder));
 
       LiveRun live = LiveRun.ok(run, folder);
       for (String node : List.of("n1", "n2", "n3")) {
@@ -222,13 +160,9 @@ class ClocksIT {
     }
   }
 
-  private void compile(Path compiler, String... words) throws Exception {
+  private static void compile(Path folder, Path compiler, String... words) throws Exception {
     ProcessBuilder builder = new ProcessBuilder(compiler.toString()).directory(folder.toFile());
     builder.command().addAll(List.of(words));
     assertEquals(0, builder.start().waitFor());
-  }
-
-  private Path write(String name, String text) throws IOException {
-    return Files.writeString(folder.resolve(name), text);
   }
 }

@@ -37,7 +37,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -248,21 +247,10 @@ class JunitIT {
   }
 
   @Test
-  @Tag("soak")
-  @Tag("share-9")
-  void the_example_builds_outside_of_the_checkout_and_convicts_etcd() throws Exception {
-    RequiredProgram.find("etcd");
-
-    Tool.Ended maven = testExample("junit", "EtcdTest#serializable*");
-
-    assertTrue(maven.done().contains("Tests run: 1, Failures: 0, Errors: 0"), maven.toString());
-  }
-
-  @Test
   void the_test_of_the_shop_finds_the_second_charge() throws Exception {
     RequiredProgram.find("python3");
 
-    String printed = testExample("orders", "OrdersTest").toString();
+    String printed = testExample(folder, "orders", "OrdersTest").toString();
 
     assertTrue(printed.contains("expected: <[25]> but was: <[25, 25"), printed);
     assertTrue(printed.contains("The logs of the nodes are in " + folder.toRealPath()), printed);
@@ -272,7 +260,7 @@ class JunitIT {
    * Runs Maven in a copy of an example, without changing the local repository. The copy uses the
    * jar of this build, and has the versions of plugins and of JUnit that this build has fetched.
    */
-  private Tool.Ended testExample(String name, String tests) throws Exception {
+  static Tool.Ended testExample(Path folder, String name, String tests) throws Exception {
     Path example = Tool.root().resolve("examples").resolve(name);
     try (Stream<Path> files = Files.walk(example)) {
       for (Path file : files.filter(each -> !each.startsWith(example.resolve("target"))).toList()) {

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,63 +33,38 @@ class ProgramVerdictsIT {
     public String toString() {
       return name;
     }
+
+    void assertVerdicts(Path programs, Path folder, String seeds) throws Exception {
+      Path file = allPrograms(programs).resolve(name + ".yaml");
+      try (Tool mqctl = new Tool()) {
+        Ended run =
+            mqctl.run(
+                "-q chaos run --minimum 20 --interval 4s -f %s --faults %s --duration %ds --seed %s --runs %s"
+                    .formatted(file, faults, seconds, seeds, folder));
+
+        List<String> verdicts = run.out().lines().filter(line -> line.contains("-seed")).toList();
+        assertEquals(seeds.length() == 1 ? 1 : 3, verdicts.size(), run.toString());
+        verdicts.forEach(line -> assertTrue(line.matches(".*: " + sentence + ".*"), line));
+      }
+    }
   }
 
-  private static final Program UNUSUAL_ANSWERS = new Program("refuses-with-200", "none", 6, "OK ");
-  private static final Program RACE =
+  static final Program UNUSUAL_ANSWERS = new Program("refuses-with-200", "none", 6, "OK ");
+  static final Program RACE =
       new Program("double-get", "none", 6, "VIOLATION No fault needed: values came out twice");
 
   static Stream<Program> quick() {
     return Stream.of(UNUSUAL_ANSWERS, RACE);
   }
 
-  static Stream<Program> all() {
-    return Stream.of(
-        UNUSUAL_ANSWERS,
-        RACE,
-        new Program("single", "pause", 10, "OK "),
-        new Program("empty-as-400", "pause", 10, "OK "),
-        new Program("stalls", "none", 10, "VIOLATION No fault needed: the system stalled"),
-        new Program("parent-config", "partition", 16, "VIOLATION "),
-        // If the queue happens to be empty at each kill, only its topic is lost.
-        new Program(
-            "forgets",
-            "kill",
-            16,
-            "VIOLATION (Acknowledged values are gone|A topic was created twice).* Before that, "),
-        new Program("stale-leader", "partition", 20, "VIOLATION .* Before that, "));
-  }
-
   @ParameterizedTest
   @MethodSource("quick")
   void two_programs_are_judged_rightly(Program program) throws Exception {
-    judge(program, "1");
-  }
-
-  @ParameterizedTest
-  @MethodSource("all")
-  @Tag("soak")
-  @Tag("long")
-  void all_programs_are_judged_rightly_with_three_seeds(Program program) throws Exception {
-    judge(program, "1..3");
-  }
-
-  private void judge(Program program, String seeds) throws Exception {
-    Path file = allPrograms().resolve(program.name() + ".yaml");
-    try (Tool mqctl = new Tool()) {
-      Ended run =
-          mqctl.run(
-              "-q chaos run --minimum 20 --interval 4s -f %s --faults %s --duration %ds --seed %s --runs %s"
-                  .formatted(file, program.faults(), program.seconds(), seeds, folder));
-
-      List<String> verdicts = run.out().lines().filter(line -> line.contains("-seed")).toList();
-      assertEquals(seeds.length() == 1 ? 1 : 3, verdicts.size(), run.toString());
-      verdicts.forEach(line -> assertTrue(line.matches(".*: " + program.sentence() + ".*"), line));
-    }
+    program.assertVerdicts(programs, folder, "1");
   }
 
   /** Copies the programs into one folder, because they all import the example {@code naive.py}. */
-  private Path allPrograms() throws IOException {
+  private static Path allPrograms(Path programs) throws IOException {
     for (Path source :
         List.of(Tool.naiveProgram().getParent(), Tool.root().resolve("e2e/src/test/programs"))) {
       try (Stream<Path> files = Files.list(source)) {

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,57 +37,12 @@ class ServerCalibrationIT {
   @CsvSource({"forking,lin-kv", "daemon,unique-ids"})
   void a_correct_server_that_hides_its_origin_is_isolated_and_acquitted(
       String style, String workload) throws Throwable {
-    judge(style, "none", workload, this::assertIsolatedAndAcquitted);
-  }
-
-  @ParameterizedTest
-  @Tag("soak")
-  @Tag("share-3")
-  @CsvSource({
-    "eager,queue",
-    "slow-to-start,g-counter",
-    "renaming,pn-counter",
-    "env-i,g-set",
-    "other-user,broadcast",
-    "forking,echo",
-    "renaming,lin-kv",
-    "other-user,lock"
-  })
-  void correct_servers_of_all_styles_are_isolated_and_acquitted(String style, String workload)
-      throws Throwable {
-    judge(style, "none", workload, this::assertIsolatedAndAcquitted);
+    assertAcquitted(folder, style, workload);
   }
 
   @Test
   void a_server_that_goes_wrong_only_when_it_is_isolated_is_convicted() throws Throwable {
-    guilty_servers_are_convicted_for_the_right_reason("renaming", "unique-ids", "DUPLICATE");
-  }
-
-  @ParameterizedTest
-  @Tag("soak")
-  @Tag("share-4")
-  @CsvSource({
-    // A stale read may fit a concurrent write, so that only a later compare-and-set contradicts it.
-    "forking,lin-kv,STALE_READ|LOST_WRITE|NOT_LINEARIZABLE",
-    "env-i,broadcast,LOST",
-    "daemon,g-counter,WRONG_SUM",
-    "eager,pn-counter,WRONG_SUM",
-    "other-user,g-set,LOST",
-    "renaming,echo,WRONG_ECHO",
-    "forking,lock,HELD_TWICE",
-    "slow-to-start,queue,LOST"
-  })
-  void guilty_servers_are_convicted_for_the_right_reason(String style, String workload, String kind)
-      throws Throwable {
-    judge(
-        style,
-        "alone",
-        workload,
-        verdict -> {
-          assertEquals("VIOLATION", verdict.text("verdict"), verdict.text("reason"));
-          List<String> found = verdict.texts("kinds");
-          assertTrue(found.stream().anyMatch(each -> each.matches(kind)), found.toString());
-        });
+    assertConvicted(folder, "renaming", "unique-ids", "DUPLICATE");
   }
 
   @ParameterizedTest
@@ -96,6 +50,7 @@ class ServerCalibrationIT {
   void a_server_that_escapes_the_fault_is_not_acquitted(String style, String reason)
       throws Throwable {
     judge(
+        folder,
         style,
         "none",
         "lin-kv",
@@ -108,7 +63,26 @@ class ServerCalibrationIT {
         });
   }
 
-  private void assertIsolatedAndAcquitted(JsonObject verdict) throws IOException {
+  static void assertConvicted(Path folder, String style, String workload, String kind)
+      throws Throwable {
+    judge(
+        folder,
+        style,
+        "alone",
+        workload,
+        verdict -> {
+          assertEquals("VIOLATION", verdict.text("verdict"), verdict.text("reason"));
+          List<String> found = verdict.texts("kinds");
+          assertTrue(found.stream().anyMatch(each -> each.matches(kind)), found.toString());
+        });
+  }
+
+  static void assertAcquitted(Path folder, String style, String workload) throws Throwable {
+    judge(folder, style, "none", workload, verdict -> assertIsolatedAndAcquitted(folder, verdict));
+  }
+
+  private static void assertIsolatedAndAcquitted(Path folder, JsonObject verdict)
+      throws IOException {
     assertEquals("OK", verdict.text("verdict"), verdict.text("reason"));
     assertTrue(verdict.objects("network_faults").getFirst().number("bytes") > 0);
     History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
@@ -129,7 +103,8 @@ class ServerCalibrationIT {
         Files.readString(folder.resolve("latest/logs/c1.log")).contains("client c1 is ready"));
   }
 
-  private void judge(String style, String bug, String workload, ThrowingConsumer<JsonObject> check)
+  private static void judge(
+      Path folder, String style, String bug, String workload, ThrowingConsumer<JsonObject> check)
       throws Throwable {
     RequiredProgram.find("python3");
     Path cluster = folder.resolve("cluster.yaml");

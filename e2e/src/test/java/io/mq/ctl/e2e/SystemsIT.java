@@ -3,7 +3,6 @@ package io.mq.ctl.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.chaos.judge.Symptom;
@@ -21,14 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Systems that others wrote, as in {@code examples/systems}. */
 class SystemsIT {
 
-  private static final Path EXAMPLES = Tool.root().resolve("examples/systems");
+  static final Path EXAMPLES = Tool.root().resolve("examples/systems");
 
   @TempDir Path folder;
 
@@ -42,22 +40,17 @@ class SystemsIT {
     RequiredProgram.find("etcd");
     Path cluster = Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e/etcd-on-proxies.yaml");
 
-    Ended run = judge(cluster.toString(), "lin-kv", schedule("isolate", "leader", "8s", "11s"));
+    Ended run =
+        judge(
+            folder,
+            cluster.toString(),
+            "lin-kv",
+            schedule(folder, "isolate", "leader", "8s", "11s"));
 
     LiveRun.ok(run, folder).hasEffective(1, "isolate").isRecordedAs("linearizable");
-    assertTrue(logs().contains("stepped down to follower since quorum is not active"), this::logs);
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("share-6")
-  void etcd_gives_a_wiped_member_its_data_back() throws Exception {
-    RequiredProgram.find("etcd");
-
-    Ended run = judge("etcd/cluster.yaml", "g-set", "-c 3 " + schedule("wipe", "n2", "1s", "4s"));
-
-    LiveRun.ok(run, folder).hasEffective(1, "wipe");
-    assertTrue(logs().contains("removed member"), this::logs);
+    assertTrue(
+        logs(folder).contains("stepped down to follower since quorum is not active"),
+        () -> logs(folder));
   }
 
   @Test
@@ -67,9 +60,10 @@ class SystemsIT {
 
     Ended run =
         judge(
+            folder,
             "postgresql/cluster.yaml",
             "lin-kv",
-            "-c 3 " + schedule("isolate", "leader", "4s", "6s"));
+            "-c 3 " + schedule(folder, "isolate", "leader", "4s", "6s"));
 
     LiveRun.ok(run, folder).hasEffective(1, "isolate");
     History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
@@ -132,72 +126,6 @@ class SystemsIT {
   }
 
   @Test
-  @Tag("soak")
-  @Tag("share-6")
-  void zookeeper_keeps_its_data_when_the_leader_is_killed() throws Exception {
-    Path cluster = folder.resolve("cluster.yaml");
-    String text = Files.readString(zookeeper().resolve("cluster.yaml"));
-    Files.writeString(
-        cluster,
-        text.replace("nodes: 5", "nodes: 3")
-            .replace("{folder}", zookeeper().toString())
-            .replace("client.py", zookeeper().resolve("client.py").toString()));
-
-    Ended run = judge(cluster.toString(), "g-set", schedule("kill", "leader", "1s", "10s"));
-
-    LiveRun.ok(run, folder).hasEffective(1, "kill");
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void zookeeper_3_9_3_loses_data_when_a_stale_node_becomes_the_leader() throws Exception {
-    String kills = "--rate 10 --schedule " + zookeeper().resolve("kills.yaml");
-
-    Ended run = judge("zookeeper/cluster.yaml", "g-set", kills);
-
-    assertEquals(4, run.status(), run.toString());
-    // The stale node has the gap. Whether all others get it depends on who wins the election.
-    assertTrue(run.out().matches("(?s).*(LOST|MISSING) in \\S*g-set.*"), run.toString());
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void etcd_that_serves_stale_reads_is_found_out() throws Exception {
-    RequiredProgram.find("etcd");
-    Path example = EXAMPLES.resolve("etcd");
-    Path cluster = folder.resolve("cluster.yaml");
-    String text = Files.readString(example.resolve("cluster.yaml"));
-    String client = "env, STALE_READS=1, python3, " + example.resolve("client.py");
-    Files.writeString(
-        cluster,
-        text.replace("python3, client.py", client)
-            .replace("member.py", example.resolve("member.py").toString()));
-
-    // A partition must outlast an election of etcd, or no write overtakes the node that is cut off.
-    Ended run =
-        judge(
-            cluster.toString(),
-            "lin-kv",
-            "--faults partition --interval 8s --for 6s --duration 25s");
-
-    LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT).hasFound("STALE_READ");
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void a_lock_of_etcd_does_not_survive_a_pause_of_its_holder() throws Exception {
-    RequiredProgram.find("etcd");
-
-    Ended run =
-        judge("etcd/cluster.yaml", "lock", "--faults client-pause --interval 8s --duration 40s");
-
-    LiveRun.violation(run, folder, Symptom.Kind.WRONG_RESULT).hasFound("HELD_TWICE");
-  }
-
-  @Test
   void maelstrom_nodes_that_keep_values_to_themselves_are_found_out() throws Exception {
     Path program = Tool.root().resolve("examples/maelstrom/local.py");
     try (Tool mqctl = new Tool()) {
@@ -256,16 +184,8 @@ class SystemsIT {
     }
   }
 
-  /** Returns the folder of the example, if the servers were fetched as its README says. */
-  private static Path zookeeper() throws Exception {
-    Path example = EXAMPLES.resolve("zookeeper");
-    assumeTrue(Files.exists(example.resolve("lib/3.9.3")), "no ZooKeeper");
-    RequiredProgram.requirePythonModule("/usr/bin/python3", "kazoo");
-    return example;
-  }
-
   /** Returns the options for a run with one fault, which begins after a second. */
-  private String schedule(String kind, String nodes, String time, String duration)
+  static String schedule(Path folder, String kind, String nodes, String time, String duration)
       throws IOException {
     String fault = "{at: 1s, kind: %s, nodes: %s, for: %s}".formatted(kind, nodes, time);
     Path file = folder.resolve("schedule.yaml");
@@ -273,7 +193,7 @@ class SystemsIT {
     return "--rate 100 --minimum 20 --schedule " + file;
   }
 
-  private Ended judge(String cluster, String workload, String more) throws Exception {
+  static Ended judge(Path folder, String cluster, String workload, String more) throws Exception {
     try (Tool mqctl = new Tool()) {
       return mqctl.run(
           "chaos run -f %s --workload %s --runs %s %s"
@@ -281,7 +201,7 @@ class SystemsIT {
     }
   }
 
-  private String logs() {
+  static String logs(Path folder) {
     List<String> texts = new ArrayList<>();
     try (Stream<Path> files = Files.list(folder.resolve("latest/logs"))) {
       for (Path file : files.toList()) {

@@ -9,12 +9,11 @@ import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** In the examples, the system itself shows that a node is isolated. */
-class ExampleIsolationIT {
+class ExampleIsolationSoak {
 
   private static final Path EXAMPLES = Tool.root().resolve("examples/systems");
   private static final Path PROBE =
@@ -22,9 +21,7 @@ class ExampleIsolationIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   @ParameterizedTest
-  @ValueSource(strings = {"etcd", "postgresql"})
-  @Tag("soak")
-  @Tag("share-6")
+  @ValueSource(strings = {"etcd", "postgresql", "kafka", "nats", "redis", "serf"})
   void an_isolated_node_hears_nothing_until_the_network_heals(String system) throws Exception {
     if (system.equals("kafka")) {
       assumeTrue(Files.exists(EXAMPLES.resolve("kafka/lib")), "see the README of the example");
@@ -52,14 +49,6 @@ class ExampleIsolationIT {
           .until(() -> probe(mqctl, system).equals(everything));
       mqctl.run("--no-input cluster down " + system + " --purge").done();
     }
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"kafka", "nats", "redis", "serf"})
-  @Tag("soak")
-  @Tag("extras")
-  void so_it_is_in_the_systems_that_few_have_installed(String system) throws Exception {
-    an_isolated_node_hears_nothing_until_the_network_heals(system);
   }
 
   /** Runs the probe where the clients are. */
