@@ -76,7 +76,7 @@ public final class Cluster {
     this.confirmation = confirmation;
   }
 
-  /** Sets what runs before and after {@link #leader} waits for an election. */
+  /** Sets what runs before and after a wait for an election. */
   public void showElectionsWith(Runnable before, Runnable after) {
     beforeElection = before;
     afterElection = after;
@@ -142,10 +142,19 @@ public final class Cluster {
     return host().log(folder, state().node(node).id());
   }
 
-  /** Asks all nodes for their status. */
+  /** Asks all nodes for their status, and gives those that are slow some seconds to answer. */
   public ClusterHealth health() {
+    return health(this::admin);
+  }
+
+  /** Asks each node only once and briefly, for callers that poll. */
+  public ClusterHealth pollHealth() {
+    return health(state -> admin(state).forPolling());
+  }
+
+  private ClusterHealth health(Function<ClusterState, AdminClient> client) {
     ClusterState state = state();
-    ClusterHealth health = ClusterHealth.of(state, admin(state));
+    ClusterHealth health = ClusterHealth.of(state, client.apply(state));
     if (Host.of(state).scaling() == Scaling.BY_MQCTL) {
       return health;
     }
@@ -162,7 +171,7 @@ public final class Cluster {
             folder.save(current);
           }
         });
-    return ClusterHealth.of(current, admin(current));
+    return ClusterHealth.of(current, client.apply(current));
   }
 
   /** Returns the state, after asking for the members once if others may have changed them. */
@@ -180,17 +189,22 @@ public final class Cluster {
    */
   public NodeHealth leader() {
     ClusterHealth health = health();
-    if (health.mayElect()) {
-      beforeElection.run();
-      health =
-          Threads.poll(
-                  POLL_MILLIS,
-                  ELECTION_WAIT_MILLIS,
-                  () -> Optional.of(health()).filter(now -> !now.mayElect()))
-              .orElseGet(this::health);
-      afterElection.run();
-    }
-    return health.requireLeader();
+    return (health.mayElect() ? awaitElection(health) : health).requireLeader();
+  }
+
+  /** Waits briefly for a leader, and returns the status of the nodes then, with or without one. */
+  public ClusterHealth awaitElection(ClusterHealth before) {
+    beforeElection.run();
+    ClusterHealth after =
+        Threads.poll(
+                POLL_MILLIS,
+                ELECTION_WAIT_MILLIS,
+                () -> Optional.of(pollHealth()).filter(now -> !now.mayElect()))
+            // A poll may have missed a node that is only slow.
+            .filter(now -> now.answering().containsAll(before.answering()))
+            .orElseGet(this::health);
+    afterElection.run();
+    return after;
   }
 
   /** Returns true if the node serves linearizable reads. */
@@ -242,7 +256,7 @@ public final class Cluster {
           Threads.poll(
               POLL_MILLIS,
               Math.min(leftMillis, TRANSFER_RETRY_MILLIS),
-              () -> health().leader().filter(now -> now.term() > leader.term()));
+              () -> pollHealth().leader().filter(now -> now.term() > leader.term()));
       if (successor.isPresent() || leftMillis <= TRANSFER_RETRY_MILLIS) {
         return successor;
       }

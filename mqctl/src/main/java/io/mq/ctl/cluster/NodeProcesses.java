@@ -115,7 +115,7 @@ public final class NodeProcesses {
             millis,
             () ->
                 cluster
-                    .health()
+                    .pollHealth()
                     .states()
                     .allMatch(state ->
                         state.links().stream().filter(AdminState.Link::outgoing).count()
@@ -131,7 +131,7 @@ public final class NodeProcesses {
         Threads.await(
             POLL_MILLIS,
             FOLLOW_MILLIS,
-            () -> cluster.health().nodes().stream().noneMatch(this::seeksLeader));
+            () -> cluster.pollHealth().nodes().stream().noneMatch(this::seeksLeader));
   }
 
   private boolean seeksLeader(NodeHealth node) {
@@ -222,7 +222,7 @@ public final class NodeProcesses {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     ClusterState state = cluster.state();
     TreeSet<NodeId> ready = new TreeSet<>();
-    try (AdminClient admin = new AdminClient(state)) {
+    try (AdminClient admin = new AdminClient(state).forPolling()) {
       while (true) {
         boolean isLate = System.nanoTime() - end >= 0;
         for (NodeRecord node : nodes) {

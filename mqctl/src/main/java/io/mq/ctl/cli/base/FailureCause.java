@@ -30,7 +30,7 @@ public final class FailureCause {
     if (Thread.currentThread().isInterrupted()) {
       return Optional.empty();
     }
-    try (AdminClient admin = new AdminClient(state);
+    try (AdminClient admin = new AdminClient(state).forPolling();
         Faults faults = new Faults(state)) {
       ClusterHealth health = ClusterHealth.of(state, admin);
       return Optional.of(Diagnosis.brief(health, faults.list().succeeded(), Vocabulary.of(state)));

@@ -143,7 +143,7 @@ public final class LiveValues implements Completions.Names, AutoCloseable {
       all = clusters.home().folders().stream().map(ClusterFolder::name).sorted().toList();
       Cluster cluster = clusters.open(clusters.home().choose(clusterName.get()));
       ClusterState state = cluster.state();
-      ClusterHealth health = cluster.health();
+      ClusterHealth health = cluster.pollHealth();
       states =
           health.nodes().stream()
               .collect(Collectors.toMap(node -> node.id().toString(), LiveValues::runState));

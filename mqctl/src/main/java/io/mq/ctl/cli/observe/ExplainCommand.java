@@ -41,7 +41,7 @@ public final class ExplainCommand extends BaseCommand {
     Cluster cluster = cluster();
     ClusterHealth health = cluster.health();
     ClusterState state = cluster.state();
-    Map<NodeId, List<FaultView>> active = Faults.list(state).succeeded();
+    Map<NodeId, List<FaultView>> active = Faults.active(cluster, health);
     Vocabulary words = Vocabulary.of(state);
     Diagnosis diagnosis =
         Diagnosis.of(health, active, words, wiped(cluster, health))

@@ -133,7 +133,7 @@ public final class LogsCommand extends BaseCommand {
   private void addNewNodes(Cluster cluster, List<NodeId> known) {
     try {
       if (cluster.host().scaling() != Scaling.BY_MQCTL) {
-        var _ = cluster.health(); // Saves the members that others have added.
+        var _ = cluster.pollHealth(); // Saves the members that others have added.
       }
       ClusterState state = cluster.layout();
       for (NodeId node : state.nodeIds()) {

@@ -12,7 +12,9 @@ import io.mq.ctl.cluster.admin.TlsWarnings;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.Tls;
+import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Vocabulary;
+import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.SidecarProcess;
@@ -38,7 +40,7 @@ import picocli.CommandLine.Command;
       "A terminal also shows the cluster's name, and the address that reaches any",
       "running node; in JSON and YAML, they are the fields cluster and shared_url.",
       "A deposed node takes itself for the leader, although another leads a later term.",
-      "Exit code 3 if there is no leader that serves."
+      "Waits up to 3s for an election. Exit code 3 if there is no leader that serves."
     },
     footer = {"  mqctl status", "  mqctl status -o json"})
 public final class StatusCommand extends BaseCommand {
@@ -47,6 +49,9 @@ public final class StatusCommand extends BaseCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     ClusterHealth health = cluster.health();
+    if (expectsLeader(cluster, health)) {
+      health = cluster.awaitElection(health);
+    }
     ClusterState saved = cluster.state();
     if (isTable() && style().terminal()) {
       String address = saved.sharedUrl().map(url -> ", any running node at " + url).orElse("");
@@ -67,6 +72,15 @@ public final class StatusCommand extends BaseCommand {
       return ExitCode.UNREACHABLE;
     }
     return health.leader().get().hasDiverged() ? ExitCode.UNREACHABLE : ExitCode.OK;
+  }
+
+  /** Returns true if there is no leader, but a majority runs that no fault keeps apart. */
+  private static boolean expectsLeader(Cluster cluster, ClusterHealth health) {
+    return health.leader().isEmpty()
+        && !health.awaitsInit()
+        && Vocabulary.of(cluster.state()).hasElections(health)
+        && new Connections(health.nodes(), Faults.active(cluster, health))
+            .allowMajorityOf(health.nodes().size());
   }
 
   private void noteSidecar(ProgramState program) {

@@ -137,7 +137,7 @@ abstract class ClientCommand extends BaseCommand {
   private boolean claimsToLead(String url) {
     Optional<NodeRecord> asked =
         cluster.state().nodes().stream().filter(it -> it.clientUrl().equals(url)).findAny();
-    try (AdminClient admin = new AdminClient(cluster.state())) {
+    try (AdminClient admin = new AdminClient(cluster.state()).forPolling()) {
       return asked.isPresent() && admin.state(asked.get()).role().equals("LEADER");
     } catch (IOException e) {
       return false;

@@ -43,7 +43,7 @@ public final class WaitCommand extends BaseCommand {
         Threads.poll(
                 POLL_MILLIS,
                 timeout.millis(),
-                () -> cluster.health().leader().filter(cluster::servesReads))
+                () -> cluster.pollHealth().leader().filter(cluster::servesReads))
             .orElseThrow(() ->
                 ClusterException.unreachable(
                     "timed out after " + timeout + " waiting for a leader."));

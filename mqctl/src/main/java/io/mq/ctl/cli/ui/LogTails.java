@@ -31,7 +31,7 @@ final class LogTails implements AutoCloseable {
   private long lastOfAll = UNKNOWN;
 
   LogTails(ClusterState cluster) {
-    this.admin = new AdminClient(cluster);
+    this.admin = new AdminClient(cluster).forPolling();
   }
 
   /**

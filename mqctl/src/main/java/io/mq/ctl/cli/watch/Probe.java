@@ -121,8 +121,11 @@ public final class Probe implements AutoCloseable {
   }
 
   private void poll() {
-    ClusterHealth health = cluster.health();
-    Map<NodeId, List<FaultView>> faults = Faults.list(cluster.state()).succeeded();
+    ClusterHealth health = cluster.pollHealth();
+    Map<NodeId, List<FaultView>> faults;
+    try (Faults asked = new Faults(cluster.state())) {
+      faults = asked.list().succeeded();
+    }
     meter.measure(health, System.nanoTime());
     Observation latest =
         new Observation(Vocabulary.of(cluster.state()), health, faults, meter.traffic());

@@ -31,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
 /**
@@ -41,10 +42,10 @@ public final class AdminClient implements AutoCloseable {
 
   private static final int CONNECT_TIMEOUT_MILLIS = 300;
 
-  /** For reads, which are repeated, and for renewals, which must not delay each other. */
+  /** For the first try of a reading, and for renewals, which must not delay each other. */
   private static final int TIMEOUT_MILLIS = 1_000;
 
-  /** For changes, which should succeed even if the machine is busy. */
+  /** For changes and the second try of a reading, which should succeed on a busy machine. */
   private static final int ACT_TIMEOUT_MILLIS = 5_000;
 
   /** For membership changes: longer than a leader waits for a majority. */
@@ -91,12 +92,18 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private final Http http;
-  private volatile boolean hasHadAnswer;
+  private final AtomicBoolean hasHadAnswer;
   private final String token;
   private final Host host;
+  private final boolean asksAgain;
 
-  /** Creates a client that authenticates with the cluster's admin token. */
+  /**
+   * Creates a client that authenticates with the cluster's admin token. It repeats a reading if the
+   * node may only have been slow.
+   */
   public AdminClient(ClusterState cluster) {
+    this.asksAgain = true;
+    this.hasHadAnswer = new AtomicBoolean();
     this.token = cluster.adminToken();
     this.host = Host.of(cluster);
     this.http =
@@ -105,6 +112,22 @@ public final class AdminClient implements AutoCloseable {
             MAX_IDLE_CONNECTIONS,
             cluster.credentials(),
             host.route().dialer());
+  }
+
+  private AdminClient(AdminClient patient) {
+    this.asksAgain = false;
+    this.token = patient.token;
+    this.host = patient.host;
+    this.http = patient.http;
+    this.hasHadAnswer = patient.hasHadAnswer;
+  }
+
+  /**
+   * Returns a client with the same connections that asks only once, so that a node that hangs does
+   * not stall a caller that polls. Closing either client closes both.
+   */
+  public AdminClient forPolling() {
+    return new AdminClient(this);
   }
 
   /**
@@ -133,7 +156,7 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private JsonObject askState(NodeRecord node) throws IOException {
-    JsonObject state = send(node, HttpRequest.of("GET", "/admin/state"));
+    JsonObject state = read(node, "/admin/state");
     var _ = state.text("role"); // Fails if something else answers.
     return state;
   }
@@ -158,7 +181,7 @@ public final class AdminClient implements AutoCloseable {
   /** Returns up to {@code max} log entries after an index, except for compacted ones. */
   public LogExcerpt log(NodeRecord node, long after, int max) throws IOException {
     String path = "/admin/log?after=" + after + "&max=" + max;
-    return LogExcerpt.read(send(node, HttpRequest.of("GET", path)));
+    return LogExcerpt.read(read(node, path));
   }
 
   /**
@@ -167,7 +190,7 @@ public final class AdminClient implements AutoCloseable {
    */
   public Optional<Boolean> logHas(NodeRecord node, String message) throws IOException {
     String text = URLEncoder.encode(message, StandardCharsets.UTF_8).replace("+", "%20");
-    JsonObject json = send(node, HttpRequest.of("GET", "/admin/log?after=0&max=0&message=" + text));
+    JsonObject json = read(node, "/admin/log?after=0&max=0&message=" + text);
     boolean isFound = json.truth("found", false);
     boolean isWhole = json.has("found") && json.number("after") == 0;
     return isFound || isWhole ? Optional.of(isFound) : Optional.empty();
@@ -197,7 +220,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** Returns the active faults of a node. */
   public List<FaultView> faults(NodeRecord node) throws IOException {
-    return FaultJson.readAnswer(send(node, HttpRequest.of("GET", "/admin/faults")));
+    return FaultJson.readAnswer(read(node, "/admin/faults"));
   }
 
   /** Injects faults into a node, all or none. */
@@ -219,7 +242,8 @@ public final class AdminClient implements AutoCloseable {
   /** Renews the leases of faults, and returns those that were still active. */
   public List<FaultView> renewFaults(NodeRecord node, Renewal renewal) throws IOException {
     String body = FaultJson.renewal(renewal);
-    return FaultJson.readAnswer(send(node, HttpRequest.json("POST", "/admin/faults", body)));
+    return FaultJson.readAnswer(
+        send(node, HttpRequest.json("POST", "/admin/faults", body), TIMEOUT_MILLIS));
   }
 
   /** Clears all faults of a node and returns them. */
@@ -349,8 +373,18 @@ public final class AdminClient implements AutoCloseable {
     return send(node, call, ACT_TIMEOUT_MILLIS);
   }
 
-  private JsonObject send(NodeRecord node, HttpRequest call) throws IOException {
-    return send(node, call, TIMEOUT_MILLIS);
+  private JsonObject read(NodeRecord node, String path) throws IOException {
+    HttpRequest call = HttpRequest.of("GET", path);
+    try {
+      return send(node, call, TIMEOUT_MILLIS);
+    } catch (NoResponseException e) {
+      // A dead node refuses the connection, and is not worth another try.
+      boolean mayOnlyBeSlow = e.isTimeout() || e.wasSent();
+      if (asksAgain && mayOnlyBeSlow && !Thread.currentThread().isInterrupted()) {
+        return send(node, call, ACT_TIMEOUT_MILLIS);
+      }
+      throw e;
+    }
   }
 
   private JsonObject send(NodeRecord node, HttpRequest call, int timeoutMillis) throws IOException {
@@ -368,13 +402,14 @@ public final class AdminClient implements AutoCloseable {
       throws IOException {
     host.route().tunnel().open(node);
     int extraMillis =
-        host.route().extraMillis() + (node.secure() && !hasHadAnswer ? FIRST_HANDSHAKE_MILLIS : 0);
+        host.route().extraMillis()
+            + (node.secure() && !hasHadAnswer.get() ? FIRST_HANDSHAKE_MILLIS : 0);
     HttpResponse answer =
         http.send(
             node.adminUrl(),
             call.with("Authorization", "Bearer " + token),
             timeoutMillis + extraMillis);
-    hasHadAnswer = true;
+    hasHadAnswer.set(true);
     if (!answer.isSuccess()) {
       throw refusal(answer);
     }

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /** The status of all nodes of a cluster, sorted by id. */
 public record ClusterHealth(List<NodeHealth> nodes) {
 
-  /** Asks all nodes once, over connections of its own. */
+  /** Asks all nodes, over connections of its own. */
   public static ClusterHealth of(ClusterState cluster) {
     try (AdminClient admin = new AdminClient(cluster)) {
       return of(cluster, admin);
@@ -118,6 +118,11 @@ public record ClusterHealth(List<NodeHealth> nodes) {
 
   public List<NodeId> ids() {
     return nodes.stream().map(NodeHealth::id).toList();
+  }
+
+  /** Returns the nodes that have reported their status. */
+  public List<NodeId> answering() {
+    return nodes.stream().filter(NodeHealth::answers).map(NodeHealth::id).toList();
   }
 
   public Optional<NodeHealth> node(NodeId id) {

@@ -93,7 +93,7 @@ final class MembershipChange {
   private void request(String action, Request request) {
     String reason = "there is no leader";
     do {
-      Optional<NodeHealth> leader = cluster.health().leader();
+      Optional<NodeHealth> leader = cluster.pollHealth().leader();
       if (leader.isPresent()) {
         try {
           request.send(leader.get().node());

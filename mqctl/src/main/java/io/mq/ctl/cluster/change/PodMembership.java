@@ -92,7 +92,7 @@ final class PodMembership implements MemberChanges {
     if (replicas < size) {
       progress.note("Starting the pods that were scaled away, because their nodes are members.");
       pods.scale(size);
-      var _ = await(() -> "a leader", () -> cluster.health().leader());
+      var _ = await(() -> "a leader", () -> cluster.pollHealth().leader());
     }
   }
 
@@ -103,7 +103,7 @@ final class PodMembership implements MemberChanges {
             () -> "the leader to commit its members",
             () ->
                 cluster
-                    .health()
+                    .pollHealth()
                     .leader()
                     .filter(now -> !now.state().orElseThrow().changingMembers())
                     .filter(cluster::servesReads)

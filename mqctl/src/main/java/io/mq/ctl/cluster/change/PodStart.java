@@ -85,7 +85,7 @@ final class PodStart {
             POLL_MILLIS,
             Math.min(timeoutMillis, STRAGGLER_MILLIS),
             () ->
-                cluster.health().nodes().stream()
+                cluster.pollHealth().nodes().stream()
                     .noneMatch(node -> node.condition() == Condition.SILENT));
   }
 

@@ -157,7 +157,7 @@ public record RollingRestart(
             timeoutMillis,
             () ->
                 cluster
-                    .health()
+                    .pollHealth()
                     .leader()
                     .flatMap(NodeHealth::replication)
                     .map(NodeStatus.State::commitIndex));
@@ -178,7 +178,7 @@ public record RollingRestart(
   /** Returns -1 if it is unknown or the node repairs its disk. */
   private long applied(NodeId node) {
     return cluster
-        .health()
+        .pollHealth()
         .node(node)
         .filter(view -> !view.isRepairing())
         .flatMap(NodeHealth::appliedIndex)

@@ -148,7 +148,7 @@ public final class TlsChange {
   }
 
   private Optional<AdminState.Tls> tlsOf(NodeId id) {
-    return cluster.health().node(id).flatMap(NodeHealth::tls);
+    return cluster.pollHealth().node(id).flatMap(NodeHealth::tls);
   }
 
   /** Issues a client certificate, and returns its files. */

@@ -35,8 +35,11 @@ public final class Connections {
     return answering.containsKey(from)
         && answering.containsKey(to)
         && linkIsUp(from, to)
-        && !blocks(from, Direction.OUT, to)
-        && !blocks(to, Direction.IN, from);
+        && !isBlocked(from, to);
+  }
+
+  private boolean isBlocked(NodeId from, NodeId to) {
+    return blocks(from, Direction.OUT, to) || blocks(to, Direction.IN, from);
   }
 
   private boolean linkIsUp(NodeId from, NodeId to) {
@@ -49,6 +52,17 @@ public final class Connections {
     return faults.getOrDefault(node, List.of()).stream()
         .map(FaultView::spec)
         .anyMatch(fault -> fault.cutsAllTraffic() && fault.touches(way, peer));
+  }
+
+  /**
+   * Returns true if the faults leave more than half of so many nodes together. Links that are down
+   * do not count, because those between running nodes come up by themselves.
+   */
+  public boolean allowMajorityOf(int nodes) {
+    return Partition.of(answering.keySet(), (a, b) -> !isBlocked(a, b) && !isBlocked(b, a))
+        .groups()
+        .stream()
+        .anyMatch(group -> 2 * group.size() > nodes);
   }
 
   /** Returns the groups of nodes that can reach each other, directly or not. */

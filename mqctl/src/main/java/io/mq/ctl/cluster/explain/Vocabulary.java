@@ -55,7 +55,7 @@ public record Vocabulary(NodeNames names, boolean hasRoles, boolean hasQueues) {
   }
 
   /** Returns true if the nodes elect their leader in terms, so that majorities matter. */
-  boolean hasElections(ClusterHealth health) {
+  public boolean hasElections(ClusterHealth health) {
     return hasQueues || health.nodes().stream().anyMatch(node -> node.term() > 0);
   }
 

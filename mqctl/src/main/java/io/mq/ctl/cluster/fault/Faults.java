@@ -2,6 +2,8 @@ package io.mq.ctl.cluster.fault;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.host.Host;
@@ -38,25 +40,25 @@ public final class Faults implements AutoCloseable {
   private final AdminClient admin;
   private final Optional<Actions> actions;
 
-  /** Uses a cluster whose nodes do not change. */
+  /** Uses a cluster whose nodes do not change, and gives a node only a moment for its list. */
   public Faults(ClusterState cluster) {
     this(() -> cluster);
   }
 
-  /** Uses a cluster whose nodes may change between calls. */
+  /** Does the same for a cluster whose nodes may change between calls. */
   public Faults(Supplier<ClusterState> cluster) {
-    this(cluster, Optional.empty());
+    this(cluster, Optional.empty(), new AdminClient(cluster.get()).forPolling());
   }
 
-  /** Also records each change of the faults in the cluster's timeline. */
+  /** Waits for slow nodes, and records each change of the faults in the cluster's timeline. */
   public Faults(Cluster cluster) {
-    this(cluster::state, Optional.of(cluster.actions()));
+    this(cluster::state, Optional.of(cluster.actions()), new AdminClient(cluster.state()));
   }
 
-  private Faults(Supplier<ClusterState> cluster, Optional<Actions> actions) {
+  private Faults(Supplier<ClusterState> cluster, Optional<Actions> actions, AdminClient admin) {
     this.cluster = cluster;
     this.actions = actions;
-    this.admin = new AdminClient(cluster.get());
+    this.admin = admin;
   }
 
   /**
@@ -198,11 +200,21 @@ public final class Faults implements AutoCloseable {
     return onAll(nodes(nodes), admin::faults);
   }
 
-  /** Asks all nodes once, over connections of its own. */
+  /** Asks all nodes, over connections of its own, and waits for those that are slow. */
   public static Outcome list(ClusterState cluster) {
-    try (Faults faults = new Faults(cluster)) {
-      return faults.list();
+    try (AdminClient admin = new AdminClient(cluster)) {
+      return onAll(cluster.nodes(), admin::faults);
     }
+  }
+
+  /** Returns the active faults, without waiting again for an mqnode that has just not answered. */
+  public static Map<NodeId, List<FaultView>> active(Cluster cluster, ClusterHealth health) {
+    List<NodeRecord> asked =
+        health.nodes().stream()
+            .filter(node -> node.answers() || !node.node().servesAdminApi())
+            .map(NodeHealth::node)
+            .toList();
+    return onAll(asked, cluster.admin()::faults).succeeded();
   }
 
   /** Returns true if a node says that it has such a fault. */

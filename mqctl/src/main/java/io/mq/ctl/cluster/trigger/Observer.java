@@ -45,14 +45,14 @@ public final class Observer implements AutoCloseable {
 
   /** Returns the current figures. */
   private Facts look() {
-    ClusterHealth health = cluster.health();
+    ClusterHealth health = cluster.pollHealth();
     synchronized (wonTerms) {
       return new Facts(SystemStatus.of(health), wonTerms.size(), this::logHas);
     }
   }
 
   private Optional<Boolean> logHas(NodeId node, String message) {
-    try (AdminClient admin = new AdminClient(cluster.state())) {
+    try (AdminClient admin = new AdminClient(cluster.state()).forPolling()) {
       return admin.logHas(cluster.state().node(node), message);
     } catch (IOException e) {
       return Optional.empty(); // The node has just stopped answering, or is no mqnode.

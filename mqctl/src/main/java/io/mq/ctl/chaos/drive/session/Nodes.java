@@ -38,7 +38,7 @@ record Nodes(Cluster cluster) {
     List<String> words = List.of(text.strip().split("[\\s,]+"));
     return new NodeSelector(
             cluster.state().nodeIds(),
-            () -> SystemStatus.of(cluster.health()),
+            () -> SystemStatus.of(cluster.pollHealth()),
             this::awaitLeader,
             RandomGenerator.getDefault())
         .withNames(name -> Containers.selector(cluster.state(), name))
@@ -46,7 +46,7 @@ record Nodes(Cluster cluster) {
   }
 
   private NodeId awaitLeader() {
-    return Threads.poll(POLL_MILLIS, PATIENCE_MILLIS, () -> cluster.health().leader())
+    return Threads.poll(POLL_MILLIS, PATIENCE_MILLIS, () -> cluster.pollHealth().leader())
         .orElseThrow(() -> ClusterException.unreachable("timed out after 1m waiting for a leader."))
         .id();
   }

@@ -50,7 +50,7 @@ final class RemoteClients implements Connector {
     return new LeaderClient(
         own.toString(),
         node -> connections.computeIfAbsent(node, _ -> new Connection(NodeId.parse(node).get())),
-        () -> nodes.cluster().health().leader().map(leader -> leader.id().toString()),
+        () -> nodes.cluster().pollHealth().leader().map(leader -> leader.id().toString()),
         () -> connections.values().forEach(Client::close));
   }
 

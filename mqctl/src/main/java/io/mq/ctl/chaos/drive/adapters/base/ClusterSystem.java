@@ -95,7 +95,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
     follower = sidecar.map(_ -> SupervisorClient.follow(cluster.state()));
     this.cluster = cluster;
     this.traits = traits;
-    this.admin = new AdminClient(cluster.state());
+    this.admin = new AdminClient(cluster.state()).forPolling();
     this.faults = new Faults(follower.isPresent() ? cluster::layout : cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
