@@ -40,6 +40,12 @@
     </dependency>
     <dependency>
       <groupId>io.mq</groupId>
+      <artifactId>mqnode</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.mq</groupId>
       <artifactId>mq-junit</artifactId>
     </dependency>
     <dependency>

@@ -7,9 +7,15 @@ import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cli.CommandTree;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;
+import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.host.EmbeddedHost;
+import io.mq.ctl.cluster.state.ClusterFolder;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.os.linux.Linux;
+import io.mq.shared.client.MqClient;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
+import io.mq.shared.wire.AdminState;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -64,6 +70,49 @@ final class Tool implements AutoCloseable {
     environment.keySet().removeAll(List.of("MQ_CLUSTER", "MQNODE"));
     environment.putAll(variables);
     launcher = root().resolve("mqctl/bin/mqctl");
+  }
+
+  /**
+   * Returns a tool whose mqnodes run in this JVM, which is many times cheaper than processes. Only
+   * {@link #run} can control them; {@link EmbeddedHost} says what else they lack.
+   */
+  static Tool embedded() throws IOException {
+    return embedded(Map.of());
+  }
+
+  /** With these variables for the tool as well. */
+  static Tool embedded(Map<String, String> variables) throws IOException {
+    Map<String, String> all = new TreeMap<>(variables);
+    all.putAll(EmbeddedHost.install());
+    return new Tool(all);
+  }
+
+  /** Starts a cluster that n1 leads, and whose election timeouts no load can trigger. */
+  void upWithoutTimeouts(int nodes) {
+    run("cluster up --election-timeout 10m --no-wait -n " + nodes).done();
+    elect("n1");
+  }
+
+  /** Makes a node start an election that it can win, and waits until it serves as the leader. */
+  void elect(String node) {
+    run("elect " + node).done();
+    run("", "when", "--timeout", "2m", "leader(" + node + ")").done();
+    run("wait leader 2m").done();
+  }
+
+  /** Elects whichever of these nodes has the longest log, and returns it. */
+  String electOneOf(String... nodes) {
+    String best =
+        ClusterHealth.of(saved("default"))
+            .states()
+            .filter(node -> List.of(nodes).contains(node.node()))
+            .max(
+                Comparator.comparingLong(AdminState::lastTerm)
+                    .thenComparingLong(AdminState::lastIndex))
+            .orElseThrow()
+            .node();
+    elect(best);
+    return best;
   }
 
   /** The folder that stands for a person's state. */
@@ -136,10 +185,7 @@ final class Tool implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs a short command, and again while it says that a node has not answered. mqctl gives a node
-   * a second for a reading, which a busy machine can exceed.
-   */
+  /** Runs a short command, and again while it finds no leader or says that a node is missing. */
   Ended look(String words) {
     return waitFor("all answers to " + words)
         .until(
@@ -200,6 +246,17 @@ final class Tool implements AutoCloseable {
     return Json.parse(read(folder(cluster).resolve("cluster.json")));
   }
 
+  /** Returns the saved state of a cluster. */
+  ClusterState saved(String cluster) {
+    return new ClusterFolder(folder(cluster)).read().orElseThrow();
+  }
+
+  /** Returns a client of a cluster that retries for longer than any election takes. */
+  MqClient client(String cluster) {
+    ClusterState saved = saved(cluster);
+    return new MqClient(saved.clientUrls(), saved.clientSettings().withDeadlineMillis(120_000));
+  }
+
   /** Returns the pid of the proxies between the nodes of another program. */
   long sidecarPid(String cluster) throws IOException {
     return written(cluster).object("program").number("pid", -1);
@@ -241,7 +298,7 @@ final class Tool implements AutoCloseable {
         .count();
   }
 
-  /** Waits for so many voters, because one reading misses a node that is slow or a candidate. */
+  /** Waits for so many voters, because a node may still be a learner or a candidate. */
   void awaitVoters(int count) {
     waitFor(count + " voters").untilAsserted(() -> assertEquals(count, voters()));
   }
@@ -271,6 +328,7 @@ final class Tool implements AutoCloseable {
 
   /** Kills all nodes without the help of the tool under test. */
   private void endAll() {
+    EmbeddedHost.killAllIn(state);
     String clusters = state.resolve("mqctl/clusters").toString();
     List<ProcessHandle> nodes =
         ProcessHandle.allProcesses()

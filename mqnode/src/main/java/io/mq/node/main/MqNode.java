@@ -168,7 +168,8 @@ public final class MqNode implements Callable<Integer> {
         .ifPresent(beforeStop.andThen(MqNode::stop));
   }
 
-  private Node start() throws IOException, ConfigException {
+  /** Starts the node that the parsed command line describes. */
+  Node start() throws IOException, ConfigException {
     ParseResult given = spec.commandLine().getParseResult();
     Path configFile = given.matchedPositionalValue(0, null);
     int index = given.matchedPositionalValue(1, 0);
@@ -182,7 +183,8 @@ public final class MqNode implements Callable<Integer> {
     Optional<TlsSettings> tls = NodeUsage.tls(given);
     Bootstrap bootstrap = bootstrap();
     NodeConfig config = NodeConfigReader.read(configFile, index);
-    ConnectionLog log = ConnectionLog.marking(line -> log(config.self().toString(), line));
+    ConnectionLog log =
+        ConnectionLog.marking(line -> parts.print(stamped(config.self().toString(), line)));
     NodeAddress address = config.selfAddress();
     Path directory = data != null ? data : Path.of("mqnode-" + address.ip() + "-" + address.port());
     if (initial != null && !existing) {
@@ -255,7 +257,11 @@ public final class MqNode implements Callable<Integer> {
 
   /** Prints a line such as {@code 2026-11-23T13:05:07.123Z n1 leader t3}. */
   static void log(String node, String line) {
-    System.err.println(LOG_TIME.format(Instant.now()) + " " + node + " " + line);
+    System.err.println(stamped(node, line));
+  }
+
+  private static String stamped(String node, String line) {
+    return LOG_TIME.format(Instant.now()) + " " + node + " " + line;
   }
 
   private static void restore(Node.Options options, Path backup, Consumer<String> log)

@@ -380,7 +380,11 @@ final class Node {
                 .withFormatsUpTo(parts.build().newestFormat()),
             parts.admissionRules());
     return LockedDirectory.open(
-        options.data(), setup, options.mustExist(), disk -> parts.disk(faults.disk(disk)), log);
+        options.data(),
+        setup,
+        options.mustExist(),
+        disk -> parts.disk(faults.disk(disk, parts::halt)),
+        log);
   }
 
   /** Returns the members in a configuration file. */

@@ -17,7 +17,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import picocli.CommandLine.ExitCode;
 
 /**
  * Fault injection for one node. If faults are not allowed, the node uses its disk, links and clock
@@ -46,11 +45,11 @@ final class NodeFaults implements AutoCloseable {
     return table;
   }
 
-  Disk disk(Disk real) {
+  Disk disk(Disk real, Runnable halt) {
     if (!allowed) {
       return real;
     }
-    disk = new FaultyDisk(table, real, log, () -> NodeProcess.halt(ExitCode.SOFTWARE));
+    disk = new FaultyDisk(table, real, log, halt);
     return disk;
   }
 

@@ -9,10 +9,11 @@ import io.mq.node.server.tls.NodeTls;
 import io.mq.node.storage.WriteAheadLog;
 import io.mq.node.storage.disk.Disk;
 import java.time.Duration;
+import picocli.CommandLine.ExitCode;
 
 /**
  * The parts of a node that tests can replace: with broken ones, to check that the tools detect the
- * bug, or with those of another version.
+ * bug, with those of another version, or with those of a node that has no process of its own.
  */
 class NodeParts {
 
@@ -27,6 +28,16 @@ class NodeParts {
   /** Returns how often the node reads its certificates. */
   Duration tlsPoll() {
     return NodeTls.POLL;
+  }
+
+  /** Prints a line of a node's log. */
+  void print(String line) {
+    System.err.println(line);
+  }
+
+  /** Ends the process at once, after a simulated power loss. */
+  void halt() {
+    NodeProcess.halt(ExitCode.SOFTWARE);
   }
 
   Rules rules() {

@@ -60,7 +60,7 @@ public interface Host {
   /** Returns where the nodes of a cluster run. */
   static Host of(ClusterState cluster) {
     if (ThisMachine.runs(cluster)) {
-      return cluster.isSandboxed() ? new SandboxHost(cluster) : LocalHost.INSTANCE;
+      return cluster.isSandboxed() ? new SandboxHost(cluster) : LocalHost.instance;
     }
     Optional<HelmRelease> release = cluster.release();
     return release.isPresent()

@@ -21,7 +21,8 @@ import java.util.Optional;
 /** Nodes as processes of this machine. */
 sealed class LocalHost implements Host, NodeRunner permits SandboxHost {
 
-  static final Host INSTANCE = new LocalHost();
+  /** Tests replace it with a host that can also run nodes in their own JVM. */
+  static volatile Host instance = new LocalHost();
 
   private static final long POLL_MILLIS = 25;
   private static final long PORT_RELEASE_MILLIS = 2_000;

@@ -59,10 +59,8 @@ public interface NodeProgram {
     return List.of();
   }
 
-  /** Starts a node that outlives mqctl. */
-  default ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
-    List<String> command = new ArrayList<>(launcher(folder, node));
-    command.addAll(command(folder, state, node));
+  /** Returns all environment variables with which a node starts. */
+  default Map<String, String> variables(ClusterFolder folder, ClusterState state, NodeRecord node) {
     Map<String, String> variables = new LinkedHashMap<>(secrets(state));
     variables.putAll(environment(state, node));
     variables.putAll(FolderProcesses.mark(folder.path()));
@@ -74,6 +72,14 @@ public interface NodeProgram {
       OtherProgram program = state.program().orElseThrow().program();
       variables.putAll(AssertionFolder.of(folder, program, node.id()).create().variables());
     }
+    return variables;
+  }
+
+  /** Starts a node that outlives mqctl. */
+  default ProcessIdentity start(ClusterFolder folder, ClusterState state, NodeRecord node) {
+    List<String> command = new ArrayList<>(launcher(folder, node));
+    command.addAll(command(folder, state, node));
+    Map<String, String> variables = variables(folder, state, node);
     new ExitFile(folder, node.id()).create();
     if (state.disks().isSupervised()
         || SupervisorClient.hasOwnClocks(state)
