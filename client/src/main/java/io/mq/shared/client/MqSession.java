@@ -336,10 +336,7 @@ public final class MqSession implements AutoCloseable {
     return ask(HttpRequest.of("GET", path), Replies::messages, deadline());
   }
 
-  /**
-   * Like {@link #peek}, but begins behind the message with an id, or at the head for 0. Nodes
-   * before 0.11.0 always begin at the head.
-   */
+  /** Like {@link #peek}, but begins behind the message with an id, or at the head for 0. */
   public Outcome<List<PeekedMessage>> peekAfter(String topic, long id, int max) {
     String path = messagesPath(topic) + "?max=" + max + (id == 0 ? "" : "&after=" + id);
     return ask(HttpRequest.of("GET", path), Replies::peeked, deadline());

@@ -66,10 +66,10 @@ public record Formats(int current, int newest) {
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
   /**
-   * The newest format of the last release, 0.11.0. A node links only to peers that support it,
+   * The newest format of the last release, 0.12.0. A node links only to peers that support it,
    * whatever format their cluster uses.
    */
-  public static final int OF_LAST_RELEASE = TRIMMED_PUTS;
+  public static final int OF_LAST_RELEASE = BINARY_MESSAGES;
 
   /** The newest format that this version supports. */
   public static final int NEWEST = BINARY_MESSAGES;

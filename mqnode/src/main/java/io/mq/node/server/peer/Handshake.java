@@ -59,9 +59,6 @@ final class Handshake {
   static final String MOVED = "Mq-Moved";
   static final String STORAGE = "Mq-Storage";
 
-  /** Release 0.11.0 sends the digests of its state only to a peer that has sent this header. */
-  static final String DIGESTS = "Mq-Digests";
-
   private static final int NONCE_BYTES = 16;
   private static final String NO_SECRET = "none";
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -102,7 +99,6 @@ final class Handshake {
     hello.put(CLUSTER, self.clusterId());
     hello.put(VERSION, self.formats().get().requiredOfPeers().version());
     hello.put(CHANNEL, channel.word());
-    hello.put(DIGESTS, "1");
     hello.put(NONCE, nonce());
     hello.put(PROOF, proof(secrets.getFirst(), "dial", hello::get, ""));
     Optional<String> moved = self.moved().get().map(MemberAddress::text);
