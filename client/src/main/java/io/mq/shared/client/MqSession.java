@@ -12,6 +12,7 @@ import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -177,6 +178,18 @@ public final class MqSession implements AutoCloseable {
     return options.isEmpty()
         ? put(topic, message)
         : putInTurn(topic, putList(topic, "[" + withOptions(message, options) + "]"));
+  }
+
+  /** Appends one message of any bytes. If they are not UTF-8, consumers of text pass over it. */
+  public Outcome<Boolean> put(String topic, byte[] message) {
+    return put(topic, message, Map.of());
+  }
+
+  /** Like {@link #put(String, byte[])}, with the options of a message. */
+  public Outcome<Boolean> put(String topic, byte[] message, Map<String, Object> options) {
+    Map<String, Object> fields = new LinkedHashMap<>(options);
+    fields.put("messageBase64", Base64.getEncoder().encodeToString(message));
+    return putInTurn(topic, putList(topic, "[" + Json.write(fields) + "]"));
   }
 
   /** Appends up to 1000 messages, all or none, in order. */

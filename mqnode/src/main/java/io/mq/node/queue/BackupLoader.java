@@ -6,6 +6,7 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Message;
@@ -53,7 +54,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   private TopicSettings settings;
   private TopicQueue topic;
 
-  /** Messages that a topic keeps in one queue: a group, or one half of a {@link SplitQueue}. */
+  /** Messages that a topic keeps in one queue: a group, or one lane of a {@link SplitQueue}. */
   private record Lane(Fingerprint group, boolean isBinary) {}
 
   /** The last message of each lane that was appended, and not added in between. */
@@ -142,7 +143,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
                     : Fingerprint.NONE,
                 deadLetter,
                 format >= Formats.MESSAGE_TIMES ? SavedMessage.times(saved) : MessageTimes.NONE)
-            .binary(SavedMessage.isBinary(saved));
+            .with(SavedMessage.content(saved));
     Optional<Long> dueMillis = SavedMessage.dueMillis(saved);
     if (dueMillis.isPresent()) {
       topic.messages().delay(new Timed(queued, dueMillis.get()));
@@ -160,7 +161,7 @@ public final class BackupLoader<E extends Exception> implements BackupContent<E>
   }
 
   private Lane laneOf(QueuedMessage message) {
-    return new Lane(message.group(), message.isBinary() && !settings.ordered());
+    return new Lane(message.group(), message.content() == Content.BINARY && !settings.ordered());
   }
 
   private boolean canAppend(QueuedMessage message) {

@@ -4,6 +4,7 @@ import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Lease;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Result;
@@ -20,30 +21,41 @@ record Departures(
     TopicMessages messages,
     TopicSettings settings,
     Transfer transfer,
-    Slice slice) {
+    Slice slice,
+    int format) {
 
   /** Moves messages to other topics. */
   @FunctionalInterface
   interface Transfer {
     /**
-     * Returns false, and does nothing, if the target does not exist or is the same topic, or if the
-     * slice ends before the target is ready.
+     * Returns false, and does nothing, if the target does not exist, is the same topic or would
+     * drop all its messages for this one, or if the slice ends before the target is ready.
      */
     boolean move(QueuedMessage message, Optional<DeadLetter> deadLetter, String target);
   }
 
   Result get(Command.Get get) {
     Delivery delivery = new Delivery(get.max());
-    messages.skipBinary(get.onlyText());
-    while (hasNext() && delivery.hasRoomFor(messages.first())) {
+    messages.offerOnly(get.accepts());
+    while (hasNext() && fits(messages.first(), get, delivery)) {
       delivery.add(messages.take(), 0);
     }
-    messages.skipBinary(false);
-    return result(delivery);
+    messages.offerOnly(Content.BINARY);
+    return result(get, delivery);
+  }
+
+  private boolean fits(QueuedMessage message, Command command, Delivery delivery) {
+    return delivery.hasRoomFor(message)
+        && !(message.content() == Content.UNCHECKED && needsMarks(command));
+  }
+
+  /** Returns true if a command must not get a message whose content is not known. */
+  private boolean needsMarks(Command command) {
+    return format >= Formats.CONTENT_MARKS && command.accepts() != Content.BINARY;
   }
 
   /** Leases messages, whose receipts get the tag of the cluster. */
-  Result lease(Lease lease, long timeMillis, int format, int tag) {
+  Result lease(Lease lease, long timeMillis, int tag) {
     long askedMillis =
         lease.leaseMillis() == Lease.OF_TOPIC ? settings.leaseMillis() : lease.leaseMillis();
     long untilMillis = timeMillis + Math.clamp(askedMillis, 1, TopicQueue.MAX_WAIT_MILLIS);
@@ -56,31 +68,32 @@ record Departures(
       }
       return delivery.result();
     }
-    List<QueuedMessage> taken = takeAll(lease, delivery, timeMillis, format);
+    List<QueuedMessage> taken = takeAll(lease, delivery, timeMillis);
     Optional<Request> request =
         lease.requestKey().equals(Fingerprint.NONE)
             ? Optional.empty()
             : Optional.of(new Request(lease.requestKey(), timeMillis));
     // Last, because a lease holds back its group, of which this client may get several messages.
     taken.forEach(message -> messages.lease(new Timed(message, untilMillis, request)));
-    return result(delivery);
+    return result(lease, delivery);
   }
 
-  /** A topic is not known to be empty while dead letters are left to move. */
-  private Result result(Delivery delivery) {
+  /** A topic is not known to be empty while dead letters are left to move, or messages to check. */
+  private Result result(Command command, Delivery delivery) {
     Result result = delivery.result();
-    return slice.isCut() && result instanceof Result.Refused ? Result.Refused.BEHIND : result;
+    boolean isBehind = slice.isCut() || (needsMarks(command) && messages.offers(Content.UNCHECKED));
+    return isBehind && result instanceof Result.Refused ? Result.Refused.BEHIND : result;
   }
 
   /** Removes the messages of a new lease, and adds them to its answer. */
-  private List<QueuedMessage> takeAll(Lease lease, Delivery delivery, long timeMillis, int format) {
+  private List<QueuedMessage> takeAll(Lease lease, Delivery delivery, long timeMillis) {
     int perGroup = lease.ahead().map(Command.Ahead::perGroup).orElse(Integer.MAX_VALUE);
     List<QueuedMessage> taken = new ArrayList<>();
     List<Fingerprint> passed = new ArrayList<>();
     int ofGroup = 0;
-    messages.skipBinary(lease.onlyText());
-    while (hasNext() && delivery.hasRoomFor(messages.first())) {
-      QueuedMessage next = takeForLease(delivery).leased(lease.ahead().isPresent());
+    messages.offerOnly(lease.accepts());
+    while (hasNext() && fits(messages.first(), lease, delivery)) {
+      QueuedMessage next = takeForLease(lease, delivery).leased(lease.ahead().isPresent());
       if (format >= Formats.MESSAGE_TIMES) {
         next = next.with(next.times().leasedAt(timeMillis));
       }
@@ -94,16 +107,16 @@ record Departures(
         messages.continueWith(Optional.of(next.group()));
       }
     }
-    messages.skipBinary(false);
+    messages.offerOnly(Content.BINARY);
     messages.continueWith(Optional.empty());
     passed.forEach(messages::offerAgain);
     return taken;
   }
 
   /** Removes the message to lease next. The first one must be fit for delivery. */
-  private QueuedMessage takeForLease(Delivery delivery) {
+  private QueuedMessage takeForLease(Lease lease, Delivery delivery) {
     Predicate<QueuedMessage> isFit =
-        next -> delivery.hasRoomFor(next) && !topic.isSpent(next) && !topic.isExpired(next);
+        next -> fits(next, lease, delivery) && !topic.isSpent(next) && !topic.isExpired(next);
     return Faithful.appliesTo(settings) ? topic.faithful().take(messages, isFit) : messages.take();
   }
 

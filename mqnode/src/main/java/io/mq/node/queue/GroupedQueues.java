@@ -1,6 +1,7 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Receipt;
 import java.util.ArrayList;
@@ -40,11 +41,12 @@ final class GroupedQueues implements ReadyMessages {
    */
   private final TreeMap<Fingerprint, Group> groups = new TreeMap<>();
 
-  /** The groups that are not held back and begin with a text, by the id of that message. */
-  private final TreeMap<Long, Group> ready = new TreeMap<>();
-
-  /** The groups that are not held back and begin with a binary message. */
-  private final TreeMap<Long, Group> readyBinary = new TreeMap<>();
+  /**
+   * The groups that are not held back: by the code of their first message's content, and then by
+   * its id.
+   */
+  private final List<TreeMap<Long, Group>> ready =
+      Content.ALL.stream().map(_ -> new TreeMap<Long, Group>()).toList();
 
   /** The groups with messages that are held back. */
   private final TreeMap<Long, Group> held = new TreeMap<>();
@@ -53,7 +55,7 @@ final class GroupedQueues implements ReadyMessages {
   private final TreeSet<QueuedMessage> delivered = new TreeSet<>(BY_ID);
 
   private Optional<Fingerprint> continued = Optional.empty();
-  private boolean skipsBinary;
+  private Content accepted = Content.BINARY;
   private long size;
   private long memoryBytes;
 
@@ -64,7 +66,7 @@ final class GroupedQueues implements ReadyMessages {
 
   @Override
   public long readyGroups() {
-    return (long) ready.size() + readyBinary.size();
+    return ready.stream().mapToLong(TreeMap::size).sum();
   }
 
   @Override
@@ -81,7 +83,7 @@ final class GroupedQueues implements ReadyMessages {
 
   @Override
   public QueuedMessage first() {
-    return offered().isEmpty() ? null : next().messages.first();
+    return offered(accepted).isEmpty() ? null : next().messages.first();
   }
 
   @Override
@@ -91,13 +93,17 @@ final class GroupedQueues implements ReadyMessages {
 
   private Group next() {
     Group same = continued.isEmpty() ? null : groups.get(continued.get());
-    return same == null || (skipsBinary && same.messages.first().isBinary())
-        ? offered().firstEntry().getValue()
+    return same == null || !accepted.includes(same.messages.first().content())
+        ? offered(accepted).firstEntry().getValue()
         : same;
   }
 
-  private NavigableMap<Long, Group> offered() {
-    return skipsBinary ? ready : older(ready, readyBinary);
+  private NavigableMap<Long, Group> offered(Content upTo) {
+    NavigableMap<Long, Group> oldest = ready.getFirst();
+    for (int code = 1; code <= upTo.code; code++) {
+      oldest = older(oldest, ready.get(code));
+    }
+    return oldest;
   }
 
   private static NavigableMap<Long, Group> older(
@@ -106,13 +112,18 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   @Override
-  public void skipBinary(boolean skips) {
-    skipsBinary = skips;
+  public void offerOnly(Content accepted) {
+    this.accepted = accepted;
   }
 
   @Override
-  public boolean offersText() {
-    return !ready.isEmpty();
+  public boolean offers(Content accepted) {
+    return !offered(accepted).isEmpty();
+  }
+
+  @Override
+  public void forEachUnchecked(int max, Consumer<QueuedMessage> visitor) {
+    visit(ready.get(Content.UNCHECKED.code), max, _ -> true, visitor);
   }
 
   @Override
@@ -122,7 +133,7 @@ final class GroupedQueues implements ReadyMessages {
 
   @Override
   public long oldestId() {
-    return firstId(older(older(ready, readyBinary), held));
+    return firstId(older(offered(Content.BINARY), held));
   }
 
   private static long firstId(NavigableMap<Long, Group> groups) {
@@ -140,7 +151,7 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   private Group oldestGroup() {
-    return older(older(ready, readyBinary), held).firstEntry().getValue();
+    return older(offered(Content.BINARY), held).firstEntry().getValue();
   }
 
   private QueuedMessage takeFrom(Group group) {
@@ -233,21 +244,33 @@ final class GroupedQueues implements ReadyMessages {
   }
 
   private Map.Entry<Long, Group> readyAfter(long id) {
-    Map.Entry<Long, Group> text = ready.higherEntry(id);
-    Map.Entry<Long, Group> binary = readyBinary.higherEntry(id);
-    return binary == null || (text != null && text.getKey() < binary.getKey()) ? text : binary;
+    Map.Entry<Long, Group> oldest = null;
+    for (TreeMap<Long, Group> byFirstId : ready) {
+      Map.Entry<Long, Group> next = byFirstId.higherEntry(id);
+      if (next != null && (oldest == null || next.getKey() < oldest.getKey())) {
+        oldest = next;
+      }
+    }
+    return oldest;
   }
 
   @Override
   public void forEach(int max, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor) {
-    for (TreeMap<Long, Group> byFirstId : List.of(ready, readyBinary, held)) {
-      // The first message of each group comes before all messages of the later groups.
-      int left = max;
-      for (Iterator<Group> later = byFirstId.values().iterator(); later.hasNext() && left > 0; ) {
-        MessageQueue messages = later.next().messages;
-        messages.forEach(left, test, visitor);
-        left -= test.test(messages.first()) ? 1 : 0;
-      }
+    ready.forEach(byFirstId -> visit(byFirstId, max, test, visitor));
+    visit(held, max, test, visitor);
+  }
+
+  private static void visit(
+      NavigableMap<Long, Group> byFirstId,
+      int max,
+      Predicate<QueuedMessage> test,
+      Consumer<QueuedMessage> visitor) {
+    // The first message of each group comes before all messages of the later groups.
+    int left = max;
+    for (Iterator<Group> later = byFirstId.values().iterator(); later.hasNext() && left > 0; ) {
+      MessageQueue messages = later.next().messages;
+      messages.forEach(left, test, visitor);
+      left -= test.test(messages.first()) ? 1 : 0;
     }
   }
 
@@ -275,7 +298,7 @@ final class GroupedQueues implements ReadyMessages {
     if (group.holds != 0) {
       return held;
     }
-    return group.messages.first().isBinary() ? readyBinary : ready;
+    return ready.get(group.messages.first().content().code);
   }
 
   private void end(Group group) {

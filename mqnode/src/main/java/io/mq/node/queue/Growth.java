@@ -4,6 +4,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.InSession;
 import io.mq.node.queue.command.Command.Put;
 import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
@@ -43,6 +44,8 @@ record Growth(Topics topics) {
                   (HeapSizes.ID_CHUNK
                       + HeapSizes.GROUP
                       + (redrive.takesAll() ? HeapSizes.ADDED : 0));
+      case Command.Mark mark ->
+          mark.messages().size() * (long) (HeapSizes.ADDED + HeapSizes.ID_CHUNK);
       case Command.Extend extend -> ofExtend(extend);
       case Command.Get _,
           Command.Acknowledge _,
@@ -118,7 +121,7 @@ record Growth(Topics topics) {
     private final boolean remembersIds;
     private final Set<Optional<String>> groups = new LinkedHashSet<>();
     private long chunkBytes;
-    private boolean hasBinary;
+    private boolean mayMixContent;
     private int withId;
     private int withOwnDelay;
     private int withDelayOfTopic;
@@ -129,7 +132,7 @@ record Growth(Topics topics) {
       for (Message message : messages) {
         groups.add(message.group());
         chunkBytes += MessageChunks.maxFollowingBytes(message.size(), count);
-        hasBinary = hasBinary || message.body().isBinary();
+        mayMixContent = mayMixContent || Content.of(message) != Content.XML_TEXT;
         withId += message.deduplicationId().isPresent() ? 1 : 0;
         withOwnDelay += message.delayMillis().orElse(0) > 0 ? 1 : 0;
         withDelayOfTopic += message.delayMillis().isEmpty() ? 1 : 0;
@@ -147,7 +150,7 @@ record Growth(Topics topics) {
       long delayed = (long) withOwnDelay + (settings.delayMillis() > 0 ? withDelayOfTopic : 0);
       return bytes
           + chunkBytes
-          + (hasBinary ? MessageChunks.MAX_FIRST_BYTES + 4L * count : 0)
+          + (mayMixContent ? 2 * MessageChunks.MAX_FIRST_BYTES + 8L * count : 0)
           + queues * (MessageChunks.MAX_FIRST_BYTES + groupBytes)
           + delayed * (HeapSizes.TIMED + groupBytes)
           + Math.min(delayed, IdMap.maxChunks(count)) * HeapSizes.ID_CHUNK;

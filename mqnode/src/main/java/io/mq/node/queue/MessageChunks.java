@@ -1,6 +1,7 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -12,8 +13,8 @@ import java.util.List;
 /**
  * A FIFO queue of messages of one group that were never delivered. Stores two to four bytes for
  * each: how far its log entry is from that of the message before it, and its size. More only if its
- * id or position do not follow, if it counts from a later log time, or if it is binary and the one
- * before it is not, or the reverse. The first message is kept decoded.
+ * id or position do not follow, if it counts from a later log time, or if its content differs from
+ * that of the one before it. The first message is kept decoded.
  *
  * <p>Bytes are only appended, so that a {@link Snapshot} shares them.
  */
@@ -36,7 +37,10 @@ final class MessageChunks {
   private static final int IS_LATER = 2;
   private static final int FLAG_BITS = 2;
 
-  /** Begins a jump between text and binary messages. No two ids have this distance. */
+  /**
+   * Begins a jump to other content; no two ids have this distance. Alone, as in older formats, it
+   * switches between unchecked and binary. Doubled, it precedes the code of the content.
+   */
   private static final int OTHER_KIND = 0;
 
   private static final class Chunk {
@@ -102,6 +106,10 @@ final class MessageChunks {
     size++;
   }
 
+  private static Content opposite(Content content) {
+    return content == Content.BINARY ? Content.UNCHECKED : Content.BINARY;
+  }
+
   private void write(QueuedMessage message) {
     BodyRef body = message.body();
     BodyRef before = last.body();
@@ -114,7 +122,7 @@ final class MessageChunks {
       throw new IllegalArgumentException("message " + message + " cannot follow " + last);
     }
     int next = distance == 0 ? before.position() + 1 : 0;
-    boolean isOtherKind = message.isBinary() != last.isBinary();
+    boolean isOtherKind = message.content() != last.content();
     boolean jumps = isOtherKind || message.id() != last.id() + 1 || body.position() != next;
     Chunk chunk = chunkWithRoom();
     memoryBytes -= chunk.memoryBytes();
@@ -122,6 +130,10 @@ final class MessageChunks {
     chunk.write(body.size());
     if (isOtherKind) {
       chunk.write(OTHER_KIND);
+      if (message.content() != opposite(last.content())) {
+        chunk.write(OTHER_KIND);
+        chunk.write(message.content().code);
+      }
     }
     if (jumps) {
       chunk.write(message.id() - last.id());
@@ -186,7 +198,7 @@ final class MessageChunks {
     private int position;
     private int size;
     private long sinceMillis;
-    private boolean isBinary;
+    private Content content;
     private int offset;
 
     private Cursor(QueuedMessage at, int offset) {
@@ -196,7 +208,7 @@ final class MessageChunks {
       this.position = at.body().position();
       this.size = at.body().size();
       this.sinceMillis = at.sinceMillis();
-      this.isBinary = at.isBinary();
+      this.content = at.content();
       this.offset = offset;
     }
 
@@ -210,8 +222,13 @@ final class MessageChunks {
         position = distance == 0 ? position + 1 : 0;
       } else {
         if (bytes[offset] == OTHER_KIND) {
-          isBinary = !isBinary;
           offset++;
+          if (bytes[offset] == OTHER_KIND) {
+            offset++;
+            content = Content.ALL.get((int) number(bytes));
+          } else {
+            content = opposite(content);
+          }
         }
         id += number(bytes);
         position = (int) number(bytes);
@@ -247,7 +264,7 @@ final class MessageChunks {
 
     QueuedMessage message() {
       return new QueuedMessage(id, new BodyRef(index, position, size), sinceMillis, group)
-          .binary(isBinary);
+          .with(content);
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Messages that are delivered in the order of their ids: those of one group, or one half of a
+ * Messages that are delivered in the order of their ids: those of one group, or one lane of a
  * {@link SplitQueue}. See {@link ReadyMessages} for its methods. Messages that were never delivered
  * take little memory; others were on lease, delayed, or come from another topic.
  */

@@ -1,11 +1,11 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.shared.wire.Formats;
-import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ final class PreparedPut {
   private final List<Message> messages;
   private final int format;
   private final int[] sizes;
-  private final BitSet binary = new BitSet();
+  private final Content[] contents;
   private final Fingerprint[] groups;
   private final Fingerprint[] keys;
 
@@ -31,12 +31,26 @@ final class PreparedPut {
     this.messages = messages;
     this.format = format;
     this.sizes = new int[messages.size()];
+    this.contents = new Content[sizes.length];
     this.groups = new Fingerprint[sizes.length];
     this.keys = new Fingerprint[sizes.length];
     for (int i = 0; i < sizes.length; i++) {
       sizes[i] = messages.get(i).size();
-      binary.set(i, format >= Formats.BINARY_MESSAGES && messages.get(i).body().isBinary());
+      contents[i] = markOf(messages.get(i), format);
     }
+  }
+
+  private static Content markOf(Message message, int format) {
+    if (format >= Formats.CONTENT_MARKS) {
+      return Content.of(message);
+    }
+    return format >= Formats.BINARY_MESSAGES && message.body().isBinary()
+        ? Content.BINARY
+        : Content.UNCHECKED;
+  }
+
+  int format() {
+    return format;
   }
 
   int count() {
@@ -47,8 +61,8 @@ final class PreparedPut {
     return sizes[position];
   }
 
-  boolean isBinary(int position) {
-    return binary.get(position);
+  Content content(int position) {
+    return contents[position];
   }
 
   /** Returns the delay of a message in a topic with these settings. */

@@ -16,9 +16,11 @@ import io.mq.node.queue.command.Command.Put;
 import io.mq.node.queue.command.Command.RemoveExpired;
 import io.mq.node.queue.command.Command.RetriablePut;
 import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageOption;
 import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Query.FindDelivered;
@@ -102,6 +104,9 @@ public class QueueState {
     return switch (command) {
       case RemoveExpired _ -> topics.pass();
       case ChangeFormat(int newer, ClusterIdentity offered) -> {
+        if (format < Formats.CONTENT_MARKS && newer >= Formats.CONTENT_MARKS) {
+          topics.doubtOldMarks();
+        }
         format = Math.max(format, newer);
         identity = identity.equals(ClusterIdentity.NONE) ? offered : identity;
         yield new Result.TopicChanged();
@@ -168,13 +173,23 @@ public class QueueState {
    */
   public OptionalLong nextReadyMillis(String name) {
     TopicQueue topic = topics.get(name);
-    return topic == null ? OptionalLong.empty() : topic.nextReadyMillis(false);
+    return topic == null ? OptionalLong.empty() : topic.nextReadyMillis(Content.BINARY);
   }
 
-  /** Returns true if a topic has messages to deliver, but none for a consumer of text. */
-  public boolean offersOnlyBinary(String name) {
+  /** Returns true if a topic has messages to deliver, but a get or lease passes over them all. */
+  public boolean passesOverAll(TopicCommand command) {
+    TopicQueue topic = topics.get(command.topic());
+    return topic != null
+        && topic.messages().first() != null
+        && !topic.messages().offers(command.accepts());
+  }
+
+  /** Returns the messages to list in the next {@link Command.Mark} of a topic. */
+  public List<Result.Reference> dueForMarks(String name) {
     TopicQueue topic = topics.get(name);
-    return topic != null && topic.messages().first() != null && !topic.messages().offersText();
+    return topic == null || format < Formats.CONTENT_MARKS
+        ? List.of()
+        : new ContentMarks(topic.messages()).due();
   }
 
   /** Returns an upper bound for the bytes of messages in the answer to {@code command}. */
@@ -274,6 +289,9 @@ public class QueueState {
               sessions.find(id, atMillis).stream()
                   .filter(it -> it.isConfirmed(sequence) || it.answer(sequence).isPresent())
                   .count());
+      case Query.FindFormerSubscriber(String name, MessageOption option) ->
+          new Result.Counted(
+              topics.get(name) != null && topics.get(name).remembers(option) ? 1 : 0);
       case Query.ShowTime _ -> new Result.Counted(atMillis);
       case ShowTopic(String name) -> withTopic(name, topic -> topic.info(atMillis));
       case Peek peek -> withTopic(peek.topic(), topic -> topic.peek(peek, atMillis));

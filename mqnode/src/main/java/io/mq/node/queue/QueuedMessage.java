@@ -2,6 +2,7 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
@@ -17,7 +18,6 @@ import java.util.Optional;
  * @param sinceMillis log time from which on its time to live counts, see {@link TopicQueue}
  * @param group of the group's name; {@link Fingerprint#NONE} without one, or if the message was put
  *     to a topic that is not ordered. Dead letters keep it for their way back
- * @param isBinary true if it is known that consumers of text cannot receive it unchanged
  */
 record QueuedMessage(
     long id,
@@ -28,7 +28,7 @@ record QueuedMessage(
     Optional<DeadLetter> deadLetter,
     MessageTimes times,
     AheadLeases ahead,
-    boolean isBinary) {
+    Content content) {
 
   /** Creates a message that was never leased ahead. */
   QueuedMessage(
@@ -39,7 +39,16 @@ record QueuedMessage(
       Fingerprint group,
       Optional<DeadLetter> deadLetter,
       MessageTimes times) {
-    this(id, body, attempts, sinceMillis, group, deadLetter, times, AheadLeases.NONE, false);
+    this(
+        id,
+        body,
+        attempts,
+        sinceMillis,
+        group,
+        deadLetter,
+        times,
+        AheadLeases.NONE,
+        Content.UNCHECKED);
   }
 
   /** Creates a message that was never delivered. */
@@ -55,7 +64,7 @@ record QueuedMessage(
   /** Returns the message with another fingerprint of its group. */
   QueuedMessage in(Fingerprint sameGroup) {
     return new QueuedMessage(
-        id, body, attempts, sinceMillis, sameGroup, deadLetter, times, ahead, isBinary);
+        id, body, attempts, sinceMillis, sameGroup, deadLetter, times, ahead, content);
   }
 
   /** Returns the message with one more attempt. */
@@ -69,7 +78,7 @@ record QueuedMessage(
         deadLetter,
         times,
         ahead.leased(isAhead),
-        isBinary);
+        content);
   }
 
   /** Returns how many of its leases count toward the limit for dead letters. */
@@ -79,18 +88,18 @@ record QueuedMessage(
 
   QueuedMessage with(AheadLeases leases) {
     return new QueuedMessage(
-        id, body, attempts, sinceMillis, group, deadLetter, times, leases, isBinary);
+        id, body, attempts, sinceMillis, group, deadLetter, times, leases, content);
   }
 
   QueuedMessage with(MessageTimes others) {
     return new QueuedMessage(
-        id, body, attempts, sinceMillis, group, deadLetter, others, ahead, isBinary);
+        id, body, attempts, sinceMillis, group, deadLetter, others, ahead, content);
   }
 
-  QueuedMessage binary(boolean is) {
-    return is == isBinary
+  QueuedMessage with(Content mark) {
+    return mark == content
         ? this
-        : new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, times, ahead, is);
+        : new QueuedMessage(id, body, attempts, sinceMillis, group, deadLetter, times, ahead, mark);
   }
 
   /** Returns a hash of everything that can affect a later command. */
@@ -102,7 +111,13 @@ record QueuedMessage(
           Hashes.of(
               hash, times.enqueuedMillis(), times.firstLeaseMillis(), times.lastLeaseMillis());
     }
-    hash = ahead.addTo(isBinary ? Hashes.of(hash) : hash);
+    hash =
+        ahead.addTo(
+            switch (content) {
+              case UNCHECKED -> hash;
+              case BINARY -> Hashes.of(hash);
+              case XML_TEXT, TEXT -> Hashes.of(hash, content.code);
+            });
     return deadLetter.isEmpty() ? hash : Hashes.of(hash, Hashes.of(deadLetter.get()));
   }
 }

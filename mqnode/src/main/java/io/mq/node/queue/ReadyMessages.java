@@ -1,5 +1,6 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Receipt;
 import java.util.List;
@@ -35,13 +36,16 @@ sealed interface ReadyMessages permits SplitQueue, GroupedQueues {
   default void continueWith(Optional<Fingerprint> group) {}
 
   /**
-   * Makes {@link #first} and {@link #take} pass over binary messages, or ends that. If messages are
-   * ordered by group, they pass over each group that begins with one.
+   * Makes {@link #first} and {@link #take} pass over the messages that {@code accepted} does not
+   * include. If messages are ordered by group, they pass over each group that begins with one.
    */
-  void skipBinary(boolean skips);
+  void offerOnly(Content accepted);
 
-  /** Returns true if {@link #first} would find a message while it passes over binary ones. */
-  boolean offersText();
+  /** Returns true if {@link #first} would find a message after such an {@link #offerOnly}. */
+  boolean offers(Content accepted);
+
+  /** Visits the first {@code max} unchecked messages that can come next, and perhaps others. */
+  void forEachUnchecked(int max, Consumer<QueuedMessage> visitor);
 
   /** Returns the id of the oldest message, or {@link IdMap#NONE}. Its group may be held back. */
   long oldestId();

@@ -6,6 +6,7 @@ import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.Handling;
 import io.mq.node.queue.command.Command.ReceiptCommand;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
 import io.mq.shared.wire.Formats;
@@ -68,10 +69,11 @@ record Receipts(TopicQueue topic, ReceiptCommand command, ClusterIdentity identi
     }
   }
 
-  private static QueuedMessage reported(QueuedMessage message, Handling handling) {
+  private QueuedMessage reported(QueuedMessage message, Handling handling) {
     AheadLeases leases = message.ahead().after(handling);
     QueuedMessage counted = leases.equals(message.ahead()) ? message : message.with(leases);
-    return handling == Handling.BINARY ? counted.binary(true) : counted;
+    boolean marks = handling == Handling.BINARY && format < Formats.CONTENT_MARKS;
+    return marks ? counted.with(Content.BINARY) : counted;
   }
 
   /** Returns the answer of {@link #settle} if that would honour no receipt. */

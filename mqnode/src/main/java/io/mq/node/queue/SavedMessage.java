@@ -1,6 +1,7 @@
 package io.mq.node.queue;
 
 import io.mq.node.queue.command.Body;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.MessageTimes;
@@ -47,7 +48,7 @@ final class SavedMessage {
     dueMillis.ifPresent(millis -> options.put(DUE, Long.toString(millis)));
     putTime(options, ENQUEUED, queued.times().enqueuedMillis());
     putTime(options, FIRST_LEASE, queued.times().firstLeaseMillis());
-    if (queued.isBinary()) {
+    if (queued.content() == Content.BINARY) {
       options.put(BINARY, "true");
     }
     if (sinceMillis > stored.putMillis()) {
@@ -83,8 +84,9 @@ final class SavedMessage {
         Body.of(body));
   }
 
-  static boolean isBinary(BackupMessage saved) {
-    return saved.options().containsKey(BINARY);
+  /** A restored state has an older format, which knows no other marks. */
+  static Content content(BackupMessage saved) {
+    return saved.options().containsKey(BINARY) ? Content.BINARY : Content.UNCHECKED;
   }
 
   static Optional<Long> dueMillis(BackupMessage saved) {

@@ -287,6 +287,7 @@ final class Sessions {
           case Command.CreateTopic _,
               Command.ChangeSettings _,
               Command.DeleteTopic _,
+              Command.Mark _,
               Command.Purge _,
               Command.Redrive _ ->
               0;

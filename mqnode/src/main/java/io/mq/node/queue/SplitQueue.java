@@ -1,40 +1,59 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Receipt;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The ready messages of a topic without groups, in the order of their ids. The binary ones have a
- * queue of their own, so that passing over them takes no time, however many there are.
+ * The ready messages of a topic without groups, in the order of their ids. Each {@link Content} has
+ * a lane of its own, so that passing over messages takes no time, however many there are.
  */
 final class SplitQueue implements ReadyMessages {
 
-  private final MessageQueue text = new MessageQueue();
+  /** Stands for the lanes that were never used, as are most. Nothing is added to it. */
+  private static final MessageQueue UNUSED = new MessageQueue();
 
-  /** Null until there is a binary message, as in most topics. */
-  private MessageQueue binary;
+  /** By the code of their content. */
+  private final MessageQueue[] lanes = new MessageQueue[Content.ALL.size()];
 
-  private boolean skipsBinary;
+  private Content accepted = Content.BINARY;
 
-  private MessageQueue queueOf(QueuedMessage message) {
-    if (message.isBinary() && binary == null) {
-      binary = new MessageQueue();
-    }
-    return message.isBinary() ? binary : text;
+  SplitQueue() {
+    Arrays.fill(lanes, UNUSED);
   }
 
-  private MessageQueue older() {
-    return binary != null && binary.oldestId() < text.oldestId() ? binary : text;
+  private MessageQueue laneOf(QueuedMessage message) {
+    int code = message.content().code;
+    if (lanes[code] == UNUSED) {
+      lanes[code] = new MessageQueue();
+    }
+    return lanes[code];
+  }
+
+  /** Returns the lane with the oldest message that a consumer accepts, or an empty one. */
+  private MessageQueue next(Content upTo) {
+    MessageQueue next = UNUSED;
+    for (int code = 0; code <= upTo.code; code++) {
+      if (lanes[code].size() > 0 && (next == UNUSED || lanes[code].oldestId() < next.oldestId())) {
+        next = lanes[code];
+      }
+    }
+    return next;
   }
 
   @Override
   public long size() {
-    return text.size() + (binary == null ? 0 : binary.size());
+    long size = 0;
+    for (MessageQueue lane : lanes) {
+      size += lane.size();
+    }
+    return size;
   }
 
   @Override
@@ -49,42 +68,53 @@ final class SplitQueue implements ReadyMessages {
 
   @Override
   public long memoryBytes() {
-    return text.memoryBytes() + (binary == null ? 0 : binary.memoryBytes());
+    long bytes = 0;
+    for (MessageQueue lane : lanes) {
+      bytes += lane.memoryBytes();
+    }
+    return bytes;
   }
 
   @Override
   public QueuedMessage first() {
-    return (skipsBinary ? text : older()).first();
+    return next(accepted).first();
   }
 
   @Override
   public QueuedMessage take() {
-    return (skipsBinary ? text : older()).take();
+    return next(accepted).take();
   }
 
   @Override
-  public void skipBinary(boolean skips) {
-    skipsBinary = skips;
+  public void offerOnly(Content accepted) {
+    this.accepted = accepted;
   }
 
   @Override
-  public boolean offersText() {
-    return text.size() > 0;
+  public boolean offers(Content accepted) {
+    return next(accepted).size() > 0;
+  }
+
+  @Override
+  public void forEachUnchecked(int max, Consumer<QueuedMessage> visitor) {
+    if (offers(Content.UNCHECKED)) {
+      lanes[Content.UNCHECKED.code].forEach(max, _ -> true, visitor);
+    }
   }
 
   @Override
   public long oldestId() {
-    return older().oldestId();
+    return next(Content.BINARY).oldestId();
   }
 
   @Override
   public QueuedMessage oldest() {
-    return older().first();
+    return next(Content.BINARY).first();
   }
 
   @Override
   public QueuedMessage takeOldest() {
-    return older().take();
+    return next(Content.BINARY).take();
   }
 
   @Override
@@ -94,28 +124,33 @@ final class SplitQueue implements ReadyMessages {
 
   @Override
   public void append(QueuedMessage message) {
-    queueOf(message).append(message);
+    laneOf(message).append(message);
   }
 
   @Override
   public void add(QueuedMessage message) {
-    queueOf(message).add(message);
+    laneOf(message).add(message);
   }
 
   @Override
   public Optional<QueuedMessage> find(Receipt receipt) {
-    Optional<QueuedMessage> found = text.find(receipt);
-    return found.isPresent() || binary == null ? found : binary.find(receipt);
+    for (MessageQueue lane : lanes) {
+      Optional<QueuedMessage> found = lane.find(receipt);
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
   }
 
   @Override
   public boolean hasDelivered(long id) {
-    return text.hasDelivered(id) || (binary != null && binary.hasDelivered(id));
+    return Arrays.stream(lanes).anyMatch(lane -> lane.hasDelivered(id));
   }
 
   @Override
   public void remove(QueuedMessage found) {
-    queueOf(found).remove(found);
+    laneOf(found).remove(found);
   }
 
   @Override
@@ -133,25 +168,31 @@ final class SplitQueue implements ReadyMessages {
   }
 
   private QueuedMessage addedFrom(long id) {
-    QueuedMessage ofText = text.addedFrom(id);
-    QueuedMessage other = binary == null ? null : binary.addedFrom(id);
-    return other == null || (ofText != null && ofText.id() < other.id()) ? ofText : other;
+    QueuedMessage oldest = null;
+    for (MessageQueue lane : lanes) {
+      QueuedMessage next = lane.addedFrom(id);
+      if (next != null && (oldest == null || next.id() < oldest.id())) {
+        oldest = next;
+      }
+    }
+    return oldest;
   }
 
   @Override
   public void forEach(int max, Predicate<QueuedMessage> test, Consumer<QueuedMessage> visitor) {
-    text.forEach(max, test, visitor);
-    if (binary != null) {
-      binary.forEach(max, test, visitor);
+    for (MessageQueue lane : lanes) {
+      if (lane.size() > 0) {
+        lane.forEach(max, test, visitor);
+      }
     }
   }
 
   @Override
   public List<MessageQueue.Snapshot> snapshot() {
-    List<MessageQueue.Snapshot> both = new ArrayList<>(text.snapshot());
-    if (binary != null) {
-      both.addAll(binary.snapshot());
+    List<MessageQueue.Snapshot> all = new ArrayList<>();
+    for (MessageQueue lane : lanes) {
+      all.addAll(lane.snapshot());
     }
-    return both;
+    return all;
   }
 }

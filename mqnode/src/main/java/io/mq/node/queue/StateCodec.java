@@ -4,6 +4,7 @@ import io.mq.node.queue.TimedMessages.Request;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.BodyRef;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Receipt;
@@ -20,9 +21,9 @@ import java.util.SortedMap;
 /**
  * The byte form of a whole state: format, log time, state hash, topics in order of creation,
  * sessions in order of their ids, recent retriable puts, deleted topics, identity. Numbers are
- * big-endian; texts follow their length. Of messages, it has references to log entries, and a
- * negative id marks a binary one. {@link Writer} and {@link StateReader} mirror each other method
- * by method.
+ * big-endian; texts follow their length. Of messages, it has references to log entries. In older
+ * formats, a negative id marks a binary one. {@link Writer} and {@link StateReader} mirror each
+ * other method by method.
  */
 final class StateCodec {
 
@@ -98,6 +99,9 @@ final class StateCodec {
       }
       if (format >= Formats.SLICES) {
         putLong(topic.messages().oldDelayFrom());
+      }
+      if (format >= Formats.FORMER_SUBSCRIBERS) {
+        putInt(topic.formerOptions());
       }
       putInt(topic.messages().ready().size());
       for (MessageQueue.Snapshot queue : topic.messages().ready()) {
@@ -181,7 +185,12 @@ final class StateCodec {
     }
 
     private void freshMessage(QueuedMessage message) throws E {
-      putLong(message.isBinary() ? -message.id() : message.id());
+      if (format >= Formats.CONTENT_MARKS) {
+        putLong(message.id());
+        putByte(message.content().code);
+      } else {
+        putLong(message.content() == Content.BINARY ? -message.id() : message.id());
+      }
       body(message.body());
       putLong(message.sinceMillis());
       fingerprint(message.group());

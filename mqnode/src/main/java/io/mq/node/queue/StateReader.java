@@ -7,6 +7,7 @@ import io.mq.node.queue.TopicQueue.Clock;
 import io.mq.node.queue.command.AheadLeases;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.ClusterIdentity;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.MessageTimes;
@@ -115,6 +116,9 @@ final class StateReader<E extends Exception> {
     if (format >= Formats.SLICES) {
       messages.changeDelayFrom(getLong());
     }
+    if (format >= Formats.FORMER_SUBSCRIBERS) {
+      topic.rememberOptions(getInt());
+    }
     for (int left = getCount(); left > 0; left--) {
       fresh(messages);
       for (int added = getCount(); added > 0; added--) {
@@ -189,7 +193,7 @@ final class StateReader<E extends Exception> {
             ? MessageTimes.of(getLong(), getLong(), getLong())
             : MessageTimes.NONE,
         ahead(),
-        fresh.isBinary());
+        fresh.content());
   }
 
   private AheadLeases ahead() throws E, DamagedException {
@@ -205,7 +209,17 @@ final class StateReader<E extends Exception> {
 
   private QueuedMessage freshMessage() throws E, DamagedException {
     long id = getLong();
-    return new QueuedMessage(Math.abs(id), body(), getLong(), fingerprint()).binary(id < 0);
+    Content older = id < 0 ? Content.BINARY : Content.UNCHECKED;
+    Content content = format >= Formats.CONTENT_MARKS ? content() : older;
+    return new QueuedMessage(Math.abs(id), body(), getLong(), fingerprint()).with(content);
+  }
+
+  private Content content() throws E, DamagedException {
+    int code = number(1).get(0);
+    if (code < 0 || code >= Content.ALL.size()) {
+      throw new DamagedException("unknown content of a message: " + code);
+    }
+    return Content.ALL.get(code);
   }
 
   private Sessions.Snapshot session() throws E, DamagedException {

@@ -2,6 +2,7 @@ package io.mq.node.queue;
 
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
 import io.mq.node.queue.command.Receipt;
@@ -165,14 +166,19 @@ final class TopicMessages {
     ready.continueWith(group);
   }
 
-  /** See {@link ReadyMessages#skipBinary}. */
-  void skipBinary(boolean skips) {
-    ready.skipBinary(skips);
+  /** See {@link ReadyMessages#offerOnly}. */
+  void offerOnly(Content accepted) {
+    ready.offerOnly(accepted);
   }
 
-  /** See {@link ReadyMessages#offersText}. */
-  boolean offersText() {
-    return ready.offersText();
+  /** See {@link ReadyMessages#offers}. */
+  boolean offers(Content accepted) {
+    return ready.offers(accepted);
+  }
+
+  /** See {@link ReadyMessages#forEachUnchecked}. */
+  void forEachUnchecked(int max, Consumer<QueuedMessage> visitor) {
+    ready.forEachUnchecked(max, visitor);
   }
 
   /** Returns the number of binary messages, leased and delayed ones included. */
@@ -310,12 +316,12 @@ final class TopicMessages {
     }
   }
 
-  /** Returns true if a message is not on lease. */
-  boolean canDrop() {
-    return size() > leased.size();
+  /** Returns the id of the oldest message that is not on lease, or {@link IdMap#NONE}. */
+  long nextToDrop() {
+    return Math.min(ready.oldestId(), delayed.oldestId());
   }
 
-  /** Removes the oldest of those. */
+  /** Removes that message. */
   void dropOldest() {
     if (ready.oldestId() < delayed.oldestId()) {
       count(ready.takeOldest(), -1);
@@ -352,7 +358,7 @@ final class TopicMessages {
     }
     bytes += sign * (long) size;
     hash += sign * messageHash;
-    binary += message.isBinary() ? sign : 0;
+    binary += message.content() == Content.BINARY ? sign : 0;
     if (message.attempts() > 0) {
       delivered += sign;
       deliveredInGroups += message.group().equals(Fingerprint.NONE) ? 0 : sign;

@@ -3,9 +3,11 @@ package io.mq.node.queue;
 import io.mq.node.queue.TimedMessages.Timed;
 import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Hashes;
+import io.mq.node.queue.command.MessageOption;
 import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
@@ -47,6 +49,7 @@ final class TopicQueue {
       long firstId,
       long nextId,
       long nextPurgeMillis,
+      int formerOptions,
       Clock clock,
       TopicMessages.Snapshot messages,
       RecentIds.Snapshot recent) {}
@@ -65,6 +68,9 @@ final class TopicQueue {
 
   /** Log time before which a faithful topic refuses another purge. */
   private long nextPurgeMillis;
+
+  /** The {@linkplain MessageOption#bit bits} of the options that subscribers have honoured. */
+  private int formerOptions;
 
   private Clock clock;
   private TopicMessages messages;
@@ -93,6 +99,15 @@ final class TopicQueue {
     this.nextPurgeMillis = nextPurgeMillis;
   }
 
+  /** Notes options that producers may go on using, whatever becomes of the subscribers. */
+  void rememberOptions(int bits) {
+    formerOptions |= bits;
+  }
+
+  boolean remembers(MessageOption option) {
+    return (formerOptions & option.bit) != 0;
+  }
+
   long nextId() {
     return nextId;
   }
@@ -116,6 +131,7 @@ final class TopicQueue {
 
   private long ownHash() {
     long hash = Hashes.of(seed, settingsHash, nextId, clock.nowMillis(), clock.setMillis());
+    hash = formerOptions == 0 ? hash : Hashes.of(hash, formerOptions);
     return firstId == 1 && nextPurgeMillis == 0 ? hash : Hashes.of(hash, firstId, nextPurgeMillis);
   }
 
@@ -157,9 +173,8 @@ final class TopicQueue {
   }
 
   /** See {@link QueueState#nextReadyMillis}. */
-  OptionalLong nextReadyMillis(boolean onlyText) {
-    boolean isReady = onlyText ? messages.offersText() : messages.first() != null;
-    long next = isReady ? 0 : messages.nextMillis();
+  OptionalLong nextReadyMillis(Content accepted) {
+    long next = messages.offers(accepted) ? 0 : messages.nextMillis();
     return next == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(next);
   }
 
@@ -230,7 +245,7 @@ final class TopicQueue {
         nextId++;
       }
     }
-    dropOldest();
+    dropOldest(put.format());
     return new Result.Appended(first, put.count(), duplicates);
   }
 
@@ -238,7 +253,7 @@ final class TopicQueue {
     Fingerprint group = settings.ordered() ? put.group(body.position()) : Fingerprint.NONE;
     QueuedMessage queued =
         new QueuedMessage(nextId, body, clock.nowMillis(), group)
-            .binary(put.isBinary(body.position()));
+            .with(put.content(body.position()));
     long delayMillis = put.delayMillis(body.position(), settings);
     if (delayMillis > 0) {
       if (settings.ordered() && put.followsDelayOfTopic(body.position())) {
@@ -308,23 +323,45 @@ final class TopicQueue {
     return settings.limits().areExceededBy(size() + put.count() - duplicates.size(), bytes);
   }
 
-  private void dropOldest() {
-    while (mustDrop()) {
+  /** Returns true if the topic would drop all its messages for a new one, and still lack room. */
+  boolean isTooSmallFor(int messageBytes, int format) {
+    return format >= Formats.KEEPS_NEWEST
+        && settings.limits().dropsOldest()
+        && settings.limits().areExceededBy(1, messageBytes);
+  }
+
+  /**
+   * Returns true if that holds for a message that a put would store here.
+   *
+   * @param inSource the duplicates in the topic that the put names
+   */
+  boolean isTooSmallFor(PreparedPut put, SortedMap<Integer, Long> inSource) {
+    for (int i = 0; i < put.count() && !settings.publishesOnly(); i++) {
+      if (isTooSmallFor(put.size(i), put.format()) && !duplicates(put, inSource).containsKey(i)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void dropOldest(int format) {
+    while (mustDrop(format)) {
       messages.dropOldest();
     }
   }
 
   /** Drops what a lower limit has left, before more arrives. Earlier formats do that afterwards. */
-  void makeRoom(Slice slice) {
-    while (slice.isLimited && mustDrop() && slice.step()) {
+  void makeRoom(Slice slice, int format) {
+    while (slice.isLimited && mustDrop(format) && slice.step()) {
       messages.dropOldest();
     }
   }
 
-  private boolean mustDrop() {
+  /** If leased messages leave no room for the newest one, it stays beyond the limits. */
+  private boolean mustDrop(int format) {
     return settings.limits().dropsOldest()
         && settings.limits().areExceededBy(size(), bytes())
-        && messages.canDrop();
+        && messages.nextToDrop() < (format >= Formats.KEEPS_NEWEST ? nextId - 1 : IdMap.NONE);
   }
 
   Faithful faithful() {
@@ -357,9 +394,9 @@ final class TopicQueue {
     messages.add(
         new QueuedMessage(
                 nextId, message.body(), 0, sinceMillis, message.group(), deadLetter, times)
-            .binary(message.isBinary()));
+            .with(message.content()));
     nextId++;
-    dropOldest();
+    dropOldest(format);
   }
 
   Result purge(long timeMillis, int format) {
@@ -463,6 +500,7 @@ final class TopicQueue {
         firstId,
         nextId,
         nextPurgeMillis,
+        formerOptions,
         clock,
         messages.snapshot(),
         recent.snapshot());

@@ -7,12 +7,15 @@ import io.mq.node.queue.command.Command.CreateTopic;
 import io.mq.node.queue.command.Command.DeleteTopic;
 import io.mq.node.queue.command.Command.Get;
 import io.mq.node.queue.command.Command.Lease;
+import io.mq.node.queue.command.Command.Mark;
 import io.mq.node.queue.command.Command.Purge;
 import io.mq.node.queue.command.Command.Put;
 import io.mq.node.queue.command.Command.ReceiptCommand;
 import io.mq.node.queue.command.Command.Redrive;
 import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageOption;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.TopicSettings;
@@ -112,6 +115,15 @@ final class Topics {
     return slice.isCut() ? Result.Refused.BEHIND : new Result.TopicChanged();
   }
 
+  /** See {@link ContentMarks#doubtOldMarks}. */
+  void doubtOldMarks() {
+    for (TopicQueue topic : topics.values()) {
+      count(topic, -1);
+      new ContentMarks(topic.messages()).doubtOldMarks();
+      count(topic, 1);
+    }
+  }
+
   /** See {@link QueueState#filledTopics}. */
   Set<String> filled() {
     return filledTopics;
@@ -190,7 +202,7 @@ final class Topics {
       if (format >= Formats.MESSAGE_TIMES && (isFaithful || topic.nextId() > 1)) {
         deleted.add(name, topic.nextId(), isFaithful ? timeMillis + Faithful.WAIT_MILLIS : 0);
       }
-      subscribers.remove(topic);
+      unsubscribe(topic);
       return new Result.TopicChanged();
     }
     Result result =
@@ -205,10 +217,11 @@ final class Topics {
       case Put(_, List<Message> messages) ->
           put(topic, new PreparedPut(messages, format), remembersIds, index);
       case Get get -> departures(topic).get(get);
-      case Lease lease -> departures(topic).lease(lease, timeMillis, format, identity.tag());
+      case Lease lease -> departures(topic).lease(lease, timeMillis, identity.tag());
+      case Mark mark -> new ContentMarks(topic.messages()).mark(mark);
       case ReceiptCommand each -> new Receipts(topic, each, identity, format).settle(timeMillis);
       case ChangeSettings(_, TopicSettings expected, TopicSettings settings) -> {
-        subscribers.remove(topic);
+        unsubscribe(topic);
         Result changed = topic.change(expected, settings, timeMillis, slice);
         subscribers.add(topic);
         yield changed;
@@ -218,6 +231,23 @@ final class Topics {
     };
   }
 
+  /**
+   * Ends a subscription, before its topic is changed or deleted. Producers do not know the
+   * subscribers, so the source goes on accepting the options that this one has honoured.
+   */
+  private void unsubscribe(TopicQueue subscriber) {
+    subscribers.remove(subscriber);
+    TopicQueue source = subscriber.source().map(topics::get).orElse(null);
+    if (source == null || format < Formats.FORMER_SUBSCRIBERS) {
+      return;
+    }
+    count(source, -1);
+    for (MessageOption option : MessageOption.values()) {
+      source.rememberOptions(option.isHonouredBy(subscriber.settings()) ? option.bit : 0);
+    }
+    count(source, 1);
+  }
+
   /** Puts messages into a topic and all its subscribers, or into none of them. */
   private Result put(TopicQueue topic, PreparedPut put, boolean remembersIds, long index) {
     SortedMap<Integer, Long> duplicates = topic.duplicates(put, NO_DUPLICATES);
@@ -225,15 +255,17 @@ final class Topics {
     // As many copies may expire as arrive.
     slice.extend((long) put.count() * copies.size());
     boolean isFull = topic.isFullFor(put, duplicates);
+    boolean isTooLarge = topic.isTooSmallFor(put, NO_DUPLICATES);
     for (TopicQueue copy : copies) {
       update(copy, () -> {});
+      isTooLarge = isTooLarge || copy.isTooSmallFor(put, duplicates);
       isFull =
           isFull || (copy.mayRefuse() && copy.isFullFor(put, copy.duplicates(put, duplicates)));
     }
-    if (isFull && !slice.isCut()) {
-      return new Result.Refused(Refusal.TOPIC_FULL);
+    if ((isFull || isTooLarge) && !slice.isCut()) {
+      return new Result.Refused(isFull ? Refusal.TOPIC_FULL : Refusal.TOO_LARGE);
     }
-    topic.makeRoom(slice);
+    topic.makeRoom(slice, format);
     for (TopicQueue copy : copies) {
       if (copy.settings().limits().dropsOldest()) {
         makeRoom(copy);
@@ -272,7 +304,7 @@ final class Topics {
    */
   private void makeRoom(TopicQueue target) {
     if (slice.isLimited) {
-      update(target, () -> target.makeRoom(slice));
+      update(target, () -> target.makeRoom(slice, format));
     }
   }
 
@@ -280,7 +312,9 @@ final class Topics {
     Departures.Transfer transfer =
         (message, deadLetter, name) -> {
           TopicQueue target = topics.get(name);
-          if (target == null || target == source) {
+          if (target == null
+              || target == source
+              || target.isTooSmallFor(message.body().size(), format)) {
             return false;
           }
           makeRoom(target);
@@ -291,7 +325,7 @@ final class Topics {
           filled(name);
           return true;
         };
-    return new Departures(source, source.messages(), source.settings(), transfer, slice);
+    return new Departures(source, source.messages(), source.settings(), transfer, slice, format);
   }
 
   private void filled(String topic) {
@@ -332,14 +366,14 @@ final class Topics {
     }
     return switch (command) {
       case CreateTopic _ -> throw new IllegalStateException("handled above");
-      case DeleteTopic _, ChangeSettings _, Purge _, Redrive _ -> Optional.empty();
+      case DeleteTopic _, ChangeSettings _, Mark _, Purge _, Redrive _ -> Optional.empty();
       case Put(_, List<Message> messages) ->
           staysFullFor(topic, messages, atMillis, format)
               ? refused(Refusal.TOPIC_FULL)
               : Optional.empty();
       case Lease lease when !topic.messages().leasedBy(lease, atMillis).isEmpty() ->
           Optional.empty();
-      case Get _, Lease _ -> emptyAt(topic, command.onlyText(), atMillis);
+      case Get _, Lease _ -> emptyAt(topic, command.accepts(), atMillis);
       case ReceiptCommand each -> new Receipts(topic, each, identity, format).preview(atMillis);
     };
   }
@@ -359,10 +393,10 @@ final class Topics {
             .anyMatch(copy -> copy.staysFullFor(put, copy.duplicates(put, duplicates), atMillis));
   }
 
-  private static Optional<Result> emptyAt(TopicQueue topic, boolean onlyText, long atMillis) {
+  private static Optional<Result> emptyAt(TopicQueue topic, Content accepted, long atMillis) {
     // A binary message that has expired may be all that holds back the texts of its group.
-    return topic.nextReadyMillis(onlyText).orElse(Long.MAX_VALUE) <= atMillis
-            || (onlyText && topic.hasExpired(atMillis))
+    return topic.nextReadyMillis(accepted).orElse(Long.MAX_VALUE) <= atMillis
+            || (accepted != Content.BINARY && topic.hasExpired(atMillis))
         ? Optional.empty()
         : refused(Refusal.QUEUE_EMPTY);
   }

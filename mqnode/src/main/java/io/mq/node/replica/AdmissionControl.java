@@ -130,12 +130,13 @@ final class AdmissionControl {
     return Answer.failed(ErrorCode.QUEUES_FULL);
   }
 
-  /** Returns a lease or redrive for as many of its messages as there is room for, at least one. */
+  /** Returns a command for as many of its messages as there is room for, at least one. */
   private Command fitted(Command command, QueueState queues) {
     int max =
         switch (command.bare()) {
           case Command.Lease lease -> lease.max();
           case Command.Redrive redrive -> redrive.max();
+          case Command.Mark mark -> mark.messages().size();
           case Command _ -> 1;
         };
     if (max <= 1) {
@@ -150,6 +151,7 @@ final class AdmissionControl {
     return switch (command) {
       case Command.InSession in -> in.with((Command.TopicCommand) upTo(max, in.command()));
       case Command.Lease lease -> lease.upTo(max);
+      case Command.Mark mark -> new Command.Mark(mark.topic(), mark.messages().subList(0, max));
       case Command.Redrive redrive ->
           new Command.Redrive(redrive.topic(), redrive.target(), max, redrive.takesAll());
       case Command _ -> command;

@@ -1,6 +1,7 @@
 package io.mq.node.replica;
 
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Result;
 import io.mq.shared.wire.ErrorCode;
 import java.util.ArrayList;
@@ -14,7 +15,8 @@ import java.util.function.Consumer;
  * slices. Other topics are served meanwhile.
  *
  * <p>Each command does one slice before its own work. So the slices are proposed as commands that
- * ask for nothing, such as a put of no messages.
+ * ask for nothing, such as a put of no messages. For a consumer of text, the work begins with
+ * {@link ContentChecks}.
  *
  * <p>Some work is not sliced. A snapshot begins by visiting each message group, and a timer visits
  * each topic every second. A redrive scans past the messages that it cannot move, and a peek past
@@ -31,15 +33,17 @@ final class Backlogs {
 
   private final CommandBatch batch;
   private final RequestRouting routing;
+  private final ContentChecks checks;
 
   /** They count toward the replica's limit on pending requests. */
   private final Map<String, List<Held>> byTopic = new TreeMap<>();
 
   private int size;
 
-  Backlogs(CommandBatch batch, RequestRouting routing) {
+  Backlogs(CommandBatch batch, RequestRouting routing, ContentChecks checks) {
     this.batch = batch;
     this.routing = routing;
+    this.checks = checks;
   }
 
   int size() {
@@ -79,14 +83,28 @@ final class Backlogs {
     boolean isFirst = !byTopic.containsKey(topic);
     byTopic.computeIfAbsent(topic, _ -> new ArrayList<>()).add(new Held(retry, client));
     size++;
-    if (isFirst) {
-      // Only a put drops messages beyond a limit, and only a delivery moves dead letters.
-      workOff(
-          switch (command.bare()) {
-            case Command.Put _ -> new Command.Put(topic, List.of());
-            case Command.Get _, Command.Lease _ -> new Command.Get(topic, 0);
-            case Command _ -> new Command.Acknowledge(topic, List.of());
-          });
+    if (!isFirst) {
+      return;
+    }
+    // Only a put drops messages beyond a limit, and only a delivery moves dead letters.
+    Command.TopicCommand slice =
+        switch (command.bare()) {
+          case Command.Put _ -> new Command.Put(topic, List.of());
+          case Command.Get _, Command.Lease _ -> new Command.Get(topic, 0);
+          case Command _ -> new Command.Acknowledge(topic, List.of());
+        };
+    if (command.bare().accepts() == Content.BINARY) {
+      workOff(slice);
+    } else {
+      checks.checkNext(topic, answer -> afterCheck(slice, answer));
+    }
+  }
+
+  private void afterCheck(Command.TopicCommand slice, Answer answer) {
+    if (answer instanceof Answer.Done) {
+      workOff(slice);
+    } else {
+      release(slice, answer);
     }
   }
 

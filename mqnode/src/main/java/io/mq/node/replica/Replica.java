@@ -129,7 +129,8 @@ public final class Replica {
     this.catchUp = new CatchUp(core, electionTicks);
     this.stopChecks = new StopChecks(environment, this::status);
     this.batch = new CommandBatch(core, proposals, routing, this::carryOut);
-    this.backlogs = new Backlogs(batch, routing);
+    this.backlogs =
+        new Backlogs(batch, routing, new ContentChecks(this::queues, deliveries, this::proposeOwn));
     this.messages =
         new PeerMessages(
             core,
@@ -482,6 +483,10 @@ public final class Replica {
           () -> propose(command, memory, client),
           next -> admission.admit(command, queues, isLogFull(), memory, next, this::addAdmitted));
     }
+  }
+
+  private void proposeOwn(Command command, Consumer<Answer> then) {
+    admission.admit(command, queues, isLogFull(), AnswerMemory.UNLIMITED, then, batch::add);
   }
 
   private void changeFormatIfDue() {

@@ -356,9 +356,9 @@ final class WaitingRequests {
   /** Returns the first request, unless it would keep others from messages that it cannot take. */
   private static Request next(Line line, QueueState queues) {
     Request first = line.requests.first();
-    if (first.topicCommand().onlyText() && queues.offersOnlyBinary(first.topicCommand().topic())) {
+    if (queues.passesOverAll(first.topicCommand())) {
       for (Request other : line.requests) {
-        if (!other.topicCommand().onlyText()) {
+        if (!queues.passesOverAll(other.topicCommand())) {
           return other;
         }
       }

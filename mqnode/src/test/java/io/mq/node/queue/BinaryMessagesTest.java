@@ -8,10 +8,14 @@ import io.mq.node.queue.QueueState.DamagedException;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.CommandCodec;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.Query;
+import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
+import io.mq.node.queue.command.XmlText;
 import io.mq.shared.wire.Formats;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,7 +28,8 @@ class BinaryMessagesTest {
   private static final Body BYTES = Body.of(new byte[] {'x', -1});
   private static final Message BINARY = Message.of(BYTES);
   private static final Command.Get TAKE_TEXT = new Command.Get("t", 10, true);
-  private static final Command.Lease LEASE_TEXT = new Command.Lease("t", 10, 1_000).forText();
+  private static final Command.Lease LEASE_TEXT =
+      new Command.Lease("t", 10, 1_000).accepting(Content.TEXT);
   private static final Command TAKE = new Command.Get("t", 10);
 
   private final Queues queues = new Queues(Formats.NEWEST);
@@ -81,6 +86,62 @@ class BinaryMessagesTest {
     Result taken = bodies.apply(loader.finish(), TAKE_TEXT, 100, 0);
 
     assertEquals(List.of(2L), ids(taken));
+  }
+
+  @Test
+  void no_consumer_of_text_gets_a_message_of_an_older_format_before_it_is_checked()
+      throws DamagedException {
+    Queues old = new Queues(Formats.BINARY_MESSAGES - 1);
+    old.create("t");
+    old.put("t", Collections.nCopies(600, BINARY).toArray(Message[]::new));
+    old.put("t", plain("behind"));
+    old.apply(new Command.ChangeFormat(Formats.NEWEST));
+
+    for (int round = 0; round < 3; round++) {
+      assertEquals(Result.Refused.BEHIND, old.apply(TAKE_TEXT));
+      assertEquals(Result.Refused.BEHIND, old.apply(LEASE_TEXT));
+      checkNext(old);
+      old.restart();
+    }
+
+    assertEquals(List.of("behind"), old.texts(TAKE_TEXT));
+    assertEquals(600, old.state().messageCount());
+  }
+
+  @Test
+  void a_text_that_format_14_has_marked_as_binary_is_text_again_after_the_upgrade() {
+    Queues old = new Queues(Formats.BINARY_MESSAGES);
+    old.create("t");
+    old.put("t", plain("\u001b"));
+    old.apply(LEASE_TEXT);
+    old.apply(new Command.Extend("t", List.of(new Receipt(1, 1)), 0, Command.Handling.BINARY));
+    assertEquals(List.of(), old.texts(TAKE_TEXT));
+
+    old.apply(new Command.ChangeFormat(Formats.NEWEST));
+    checkNext(old);
+
+    assertEquals(List.of(), old.texts(LEASE_TEXT.accepting(Content.XML_TEXT)));
+    assertEquals(List.of("\u001b"), old.texts(TAKE_TEXT));
+  }
+
+  @Test
+  void the_marks_agree_with_xml_on_every_character() {
+    for (int c = 0; c <= 0x10100; c++) {
+      Body body = Body.of(Character.toString(c));
+      Content expected = XmlText.isValid(body.text()) ? Content.XML_TEXT : Content.TEXT;
+
+      assertEquals(expected, Content.of(Message.of(body)), "character " + c);
+    }
+  }
+
+  /** Does what a leader does. */
+  private static void checkNext(Queues queues) {
+    List<Command.Checked> checked =
+        queues.state().dueForMarks("t").stream()
+            .map(Result.Reference::body)
+            .map(it -> new Command.Checked(it, Content.of(queues.bodies().read(it).message())))
+            .toList();
+    queues.apply(new Command.Mark("t", checked));
   }
 
   @Test

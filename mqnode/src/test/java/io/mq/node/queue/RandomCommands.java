@@ -4,6 +4,7 @@ import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.ClusterIdentity;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Command.TopicCommand;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Fingerprint;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.Receipt;
@@ -177,7 +178,7 @@ final class RandomCommands {
               drawsLikeAws());
       case 4, 5, 6, 7, 8 -> new Command.Put(topic, messages());
       case 9, 10, 11 -> new Command.Get(topic, 1 + random.nextInt(3), drawsBinary());
-      case 12, 13, 14, 15 -> drawsBinary() ? lease(topic).forText() : lease(topic);
+      case 12, 13, 14, 15 -> drawsBinary() ? lease(topic).accepting(someText()) : lease(topic);
       case 16, 17 -> new Command.Acknowledge(topic, someReceipts());
       case 18 ->
           new Command.Extend(
@@ -187,6 +188,10 @@ final class RandomCommands {
               Command.Handling.STORED.get(drawsAhead() ? random.nextInt(3) : 0));
       default -> new Command.Return(topic, someReceipts());
     };
+  }
+
+  private Content someText() {
+    return drawsFrom(Formats.CONTENT_MARKS) ? Content.XML_TEXT : Content.TEXT;
   }
 
   private Command.Lease lease(String topic) {
@@ -229,6 +234,10 @@ final class RandomCommands {
     for (int left = 1 + random.nextInt(3); left > 0; left--) {
       values++;
       Body body = Body.of("m" + (random.nextInt(5) == 0 ? values - 3 : values));
+      if (format >= Formats.KEEPS_NEWEST && random.nextInt(8) == 0) {
+        // Near the limit of one topic, on either side.
+        body = Body.of(body.text() + "\u001b".repeat(40 + random.nextInt(30)));
+      }
       if (drawsBinary()) {
         body = Body.of(new byte[] {-1, (byte) values});
       }

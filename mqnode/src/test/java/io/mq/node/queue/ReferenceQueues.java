@@ -108,6 +108,7 @@ final class ReferenceQueues {
       case Query.ShowTime _ -> new Result.Counted(now);
       case Query.FindDelivered _,
           Query.FindAnswered _,
+          Query.FindFormerSubscriber _,
           Query.ListOrigins _,
           Query.ListReceivers _,
           Query.Oldest _ ->
@@ -205,6 +206,7 @@ final class ReferenceQueues {
         }
         yield new Result.TopicChanged();
       }
+      case Command.Mark _ -> throw new IllegalStateException("not compared");
       case Command.ChangeSettings change -> change(topic, change.expected(), change.settings());
       case Command.Put(String ignored, List<Message> messages) -> put(topic, messages);
       case Command.Get(String ignored, int max, _) -> {
@@ -311,9 +313,12 @@ final class ReferenceQueues {
     if (accepted.isTooMuch() || copied.stream().anyMatch(Accepted::isTooMuch)) {
       return refused(Refusal.TOPIC_FULL);
     }
-    copied.forEach(Accepted::add);
+    if (accepted.isTooLarge(format) || copied.stream().anyMatch(it -> it.isTooLarge(format))) {
+      return refused(Refusal.TOO_LARGE);
+    }
+    copied.forEach(it -> it.add(format));
     long first = topic.nextId;
-    accepted.add();
+    accepted.add(format);
     return new Result.Appended(first, messages.size(), accepted.duplicates());
   }
 
@@ -331,14 +336,19 @@ final class ReferenceQueues {
           && topic.isOverLimit(topic.entries.size() + added.size(), bytes);
     }
 
-    void add() {
+    boolean isTooLarge(int format) {
+      return !topic.settings.publishesOnly()
+          && added.stream().anyMatch(entry -> topic.isTooSmallFor(entry, format));
+    }
+
+    void add(int format) {
       topic.nextId += added.size();
       if (!topic.settings.publishesOnly()) {
         topic.entries.addAll(added);
       }
       topic.recent.clear();
       topic.recent.addAll(recent);
-      topic.dropOldest();
+      topic.dropOldest(format);
     }
   }
 
@@ -429,12 +439,13 @@ final class ReferenceQueues {
 
   private boolean move(
       ReferenceTopic from, Entry entry, String target, Optional<DeadLetter> deadLetter) {
-    Optional<ReferenceTopic> to = find(target).filter(topic -> topic != from);
+    Optional<ReferenceTopic> to =
+        find(target).filter(topic -> topic != from && !topic.isTooSmallFor(entry, format));
     to.ifPresent(topic -> {
       topic.pass(now);
       topic.entries.add(new Entry(topic.nextId, entry.stored, entry.group, now, deadLetter));
       topic.nextId++;
-      topic.dropOldest();
+      topic.dropOldest(format);
       from.entries.remove(entry);
     });
     return to.isPresent();

@@ -7,6 +7,7 @@ import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result.Delivered;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.shared.wire.Formats;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -108,9 +109,16 @@ final class ReferenceTopic {
         || (limits.bytes() > 0 && bytes > limits.bytes());
   }
 
-  void dropOldest() {
+  boolean isTooSmallFor(Entry entry, int format) {
+    return format >= Formats.KEEPS_NEWEST
+        && settings.limits().dropsOldest()
+        && isOverLimit(1, entry.size());
+  }
+
+  void dropOldest(int format) {
     List<Entry> oldest =
         new ArrayList<>(entries.stream().filter(one -> one.leasedUntil.isEmpty()).toList());
+    oldest.removeIf(one -> format >= Formats.KEEPS_NEWEST && one.id == nextId - 1);
     while (settings.limits().dropsOldest()
         && isOverLimit(entries.size(), bytes())
         && !oldest.isEmpty()) {

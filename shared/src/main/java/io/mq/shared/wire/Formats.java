@@ -62,6 +62,18 @@ public record Formats(int current, int newest) {
   /** From this format on, a consumer that can receive only text passes over binary messages. */
   public static final int BINARY_MESSAGES = 14;
 
+  /**
+   * From this format on, each put records what its messages contain, and a consumer of text gets an
+   * older message only after the leader has checked it.
+   */
+  public static final int CONTENT_MARKS = 15;
+
+  /** From this format on, a topic that drops its oldest messages never drops the newest one. */
+  public static final int KEEPS_NEWEST = 15;
+
+  /** From this format on, a source remembers the options that its subscribers have honoured. */
+  public static final int FORMER_SUBSCRIBERS = 15;
+
   /** Every release since 0.2 supports this format, so a change to it leaves the way back open. */
   public static final int OF_ALL_RELEASES = RETRIED_LEASES;
 
@@ -72,7 +84,7 @@ public record Formats(int current, int newest) {
   public static final int OF_LAST_RELEASE = BINARY_MESSAGES;
 
   /** The newest format that this version supports. */
-  public static final int NEWEST = BINARY_MESSAGES;
+  public static final int NEWEST = CONTENT_MARKS;
 
   private static final Pattern TEXT =
       Pattern.compile("\\(formats? ([0-9]{1,9})(?: to ([0-9]{1,9}))?\\)$");

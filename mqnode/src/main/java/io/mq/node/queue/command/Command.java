@@ -23,9 +23,9 @@ public sealed interface Command {
     return this instanceof RetriablePut retriable ? retriable.put() : this;
   }
 
-  /** Returns true if the command takes or leases messages, and passes over binary ones. */
-  default boolean onlyText() {
-    return false;
+  /** Returns the content that a get or a lease accepts. It passes over other messages. */
+  default Content accepts() {
+    return Content.BINARY;
   }
 
   /** A command for one topic; may be wrapped in an {@link InSession}. */
@@ -155,6 +155,11 @@ public sealed interface Command {
       this(topic, max, false);
     }
 
+    @Override
+    public Content accepts() {
+      return onlyText ? Content.TEXT : Content.BINARY;
+    }
+
     /** Returns the command as a format of the cluster can store it. */
     public Get inFormat(int format) {
       return format >= Formats.BINARY_MESSAGES ? this : new Get(topic, max);
@@ -177,7 +182,7 @@ public sealed interface Command {
       long leaseMillis,
       Fingerprint requestKey,
       Optional<Ahead> ahead,
-      boolean onlyText)
+      Content accepts)
       implements TopicCommand {
 
     /** Selects the duration in the topic's settings. */
@@ -194,7 +199,7 @@ public sealed interface Command {
 
     /** Creates an ordinary lease, which counts as a delivery. */
     public Lease(String topic, int max, long leaseMillis, Fingerprint requestKey) {
-      this(topic, max, leaseMillis, requestKey, Optional.empty(), false);
+      this(topic, max, leaseMillis, requestKey, Optional.empty(), Content.BINARY);
     }
 
     /** Creates a command that takes other messages each time. */
@@ -204,33 +209,33 @@ public sealed interface Command {
 
     /** Returns a copy whose retries are recognized by an id. */
     public Lease withRequestId(String id) {
-      return new Lease(
-          topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST), ahead, onlyText);
+      return new Lease(topic, max, leaseMillis, Fingerprint.of(id, Formats.NEWEST), ahead, accepts);
     }
 
     /** Returns a copy that leases ahead. */
     public Lease with(Ahead how) {
-      return new Lease(topic, max, leaseMillis, requestKey, Optional.of(how), onlyText);
+      return new Lease(topic, max, leaseMillis, requestKey, Optional.of(how), accepts);
     }
 
-    /** Returns a copy that passes over binary messages. */
-    public Lease forText() {
-      return new Lease(topic, max, leaseMillis, requestKey, ahead, true);
+    /** Returns a copy that passes over the messages that {@code content} does not include. */
+    public Lease accepting(Content content) {
+      return new Lease(topic, max, leaseMillis, requestKey, ahead, content);
     }
 
     /** Returns a copy for another number of messages. */
     public Lease upTo(int messages) {
-      return new Lease(topic, messages, leaseMillis, requestKey, ahead, onlyText);
+      return new Lease(topic, messages, leaseMillis, requestKey, ahead, accepts);
     }
 
     /** Returns the command as a format of the cluster can store it. */
     public Lease inFormat(int format) {
       if (format >= Formats.BINARY_MESSAGES) {
-        return this;
+        boolean isTooNew = accepts == Content.XML_TEXT && format < Formats.CONTENT_MARKS;
+        return isTooNew ? accepting(Content.TEXT) : this;
       }
       Fingerprint key =
           format >= Formats.STRONG_HASHES ? requestKey : Fingerprint.ofWeak(requestKey.weak());
-      return new Lease(topic, max, leaseMillis, key, ahead, false);
+      return new Lease(topic, max, leaseMillis, key, ahead, Content.BINARY);
     }
 
     @Override
@@ -259,7 +264,7 @@ public sealed interface Command {
     FAILED,
     /** The node has not sent the message to the consumer, so its lease is no delivery. */
     UNSENT,
-    /** Like {@link #UNSENT}, and the message counts as binary from now on. */
+    /** Like {@link #UNSENT}. Before {@link Formats#CONTENT_MARKS}, it also marks a binary one. */
     BINARY;
 
     /** The log and hashes contain the positions in this list. */
@@ -305,6 +310,28 @@ public sealed interface Command {
       };
     }
   }
+
+  /**
+   * Records what the next {@linkplain Content#UNCHECKED unchecked} messages contain. Only the log
+   * has their bodies, so the leader reads them and sends this command. It ends at the first such
+   * message that it does not list.
+   */
+  record Mark(String topic, List<Checked> messages) implements TopicCommand {
+    private static final Feature FEATURE = new Feature("marks of content", Formats.CONTENT_MARKS);
+
+    /** Copies the list. */
+    public Mark {
+      messages = List.copyOf(messages);
+    }
+
+    @Override
+    public Feature feature() {
+      return FEATURE;
+    }
+  }
+
+  /** A message that the leader has read. */
+  record Checked(BodyRef body, Content content) {}
 
   /** Removes all messages, leased ones included. */
   record Purge(String topic) implements TopicCommand {}
@@ -455,6 +482,7 @@ public sealed interface Command {
               + leaseMillis
               + " ms"
               + (handling == Handling.UNREPORTED ? "" : " as " + handling);
+      case Mark(String topic, List<Checked> all) -> "mark " + all.size() + " of " + topic;
       case Purge(String topic) -> "purge " + topic;
       case Once once -> once.command().describe() + " (once)";
       case Redrive(String topic, Optional<String> target, int max, _) ->
@@ -481,6 +509,7 @@ public sealed interface Command {
           Acknowledge _,
           Return _,
           Extend _,
+          Mark _,
           Purge _,
           Redrive _,
           RemoveExpired _,

@@ -69,6 +69,11 @@ public final class CommandCodec {
   /** Precedes a get or lease that passes over binary messages. */
   private static final byte ONLY_TEXT = 27;
 
+  /** Precedes a lease that passes over all that XML cannot contain. */
+  private static final byte ONLY_XML_TEXT = 28;
+
+  private static final byte MARK = 29;
+
   // Which options a message has.
   private static final int GROUP = 1;
   private static final int DEDUPLICATION_ID = 2;
@@ -187,7 +192,7 @@ public final class CommandCodec {
   }
 
   private static int size(TopicCommand command) {
-    int name = (command.onlyText() ? 2 : 1) + 2 + utf8(command.topic()).length;
+    int name = (command.accepts() == Content.BINARY ? 1 : 2) + 2 + utf8(command.topic()).length;
     return name
         + switch (command) {
           case CreateTopic(_, TopicSettings settings) -> size(settings.toTexts());
@@ -203,6 +208,7 @@ public final class CommandCodec {
             yield bytes;
           }
           case Get _ -> 4;
+          case Command.Mark mark -> 4 + 17 * mark.messages().size();
           case Lease lease when lease.ahead().isPresent() -> 20;
           case Lease lease ->
               12 + (tag(lease) == LEASE ? 0 : 8) + (tag(lease) == LEASE_WITH_KEY ? 16 : 0);
@@ -215,8 +221,8 @@ public final class CommandCodec {
   }
 
   private static ByteBuffer write(TopicCommand command, ByteBuffer out) {
-    if (command.onlyText()) {
-      out.put(ONLY_TEXT);
+    if (command.accepts() != Content.BINARY) {
+      out.put(command.accepts() == Content.TEXT ? ONLY_TEXT : ONLY_XML_TEXT);
     }
     out.put(tag(command));
     byte[] name = utf8(command.topic());
@@ -240,6 +246,7 @@ public final class CommandCodec {
         }
       }
       case Get(_, int max, _) -> out.putInt(max);
+      case Command.Mark mark -> writeChecked(mark.messages(), out);
       case Lease lease -> {
         out.putInt(lease.max()).putLong(lease.leaseMillis());
         if (lease.ahead().isPresent()) {
@@ -275,6 +282,7 @@ public final class CommandCodec {
       case ChangeSettings _ -> CHANGE_SETTINGS;
       case Extend extend ->
           extend.handling() == Command.Handling.UNREPORTED ? EXTEND : EXTEND_WITH_REPORT;
+      case Command.Mark _ -> MARK;
       case Purge _ -> PURGE;
       case Redrive redrive -> redrive.takesAll() ? REDRIVE_ALL : REDRIVE;
       case Get _ -> GET;
@@ -288,12 +296,12 @@ public final class CommandCodec {
 
   private static TopicCommand read(ByteBuffer in) {
     byte tag = in.get();
-    if (tag != ONLY_TEXT) {
+    if (tag != ONLY_TEXT && tag != ONLY_XML_TEXT) {
       return read(tag, in);
     }
     return switch (read(in.get(), in)) {
-      case Get get -> new Get(get.topic(), get.max(), true);
-      case Lease lease -> lease.forText();
+      case Get get when tag == ONLY_TEXT -> new Get(get.topic(), get.max(), true);
+      case Lease lease -> lease.accepting(tag == ONLY_TEXT ? Content.TEXT : Content.XML_TEXT);
       case TopicCommand _ -> throw new IllegalArgumentException("expected a get or a lease");
     };
   }
@@ -332,6 +340,7 @@ public final class CommandCodec {
       case ACKNOWLEDGE -> new Acknowledge(topic, readReceipts(in));
       case RETURN -> new Return(topic, readReceipts(in));
       case EXTEND -> new Extend(topic, readReceipts(in), in.getLong());
+      case MARK -> new Command.Mark(topic, readChecked(in));
       case PURGE -> new Purge(topic);
       case REDRIVE, REDRIVE_ALL ->
           new Redrive(
@@ -451,6 +460,24 @@ public final class CommandCodec {
           new Receipt(in.getLong(), in.getInt(), count < 0 ? in.getInt() : Receipt.NO_TAG));
     }
     return receipts;
+  }
+
+  private static void writeChecked(List<Command.Checked> messages, ByteBuffer out) {
+    out.putInt(messages.size());
+    for (Command.Checked each : messages) {
+      BodyRef body = each.body();
+      out.putLong(body.index()).putInt(body.position()).putInt(body.size());
+      out.put((byte) each.content().code);
+    }
+  }
+
+  private static List<Command.Checked> readChecked(ByteBuffer in) {
+    List<Command.Checked> messages = new ArrayList<>();
+    for (int left = in.getInt(); left > 0; left--) {
+      BodyRef body = new BodyRef(in.getLong(), in.getInt(), in.getInt());
+      messages.add(new Command.Checked(body, Content.ALL.get(in.get())));
+    }
+    return messages;
   }
 
   private static byte[] take(ByteBuffer in, int length) {

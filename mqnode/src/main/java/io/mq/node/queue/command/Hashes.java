@@ -98,6 +98,7 @@ public final class Hashes {
           case Command.Extend extend ->
               of(9, of(extend.receipts()), extend.leaseMillis())
                   + Command.Handling.STORED.indexOf(extend.handling());
+          case Command.Mark _ -> 12;
           case Command.Purge _ -> 10;
           case Command.Redrive redrive -> of(11, of(redrive.target().orElse("")));
         };

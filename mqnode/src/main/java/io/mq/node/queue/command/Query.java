@@ -36,6 +36,9 @@ public sealed interface Query {
   /** Counts the requests of a session with a sequence number that have had an answer: 1 or 0. */
   record FindAnswered(long session, long sequence) implements Query {}
 
+  /** Counts 1 if a subscriber of a topic honoured an option until it changed or left, or else 0. */
+  record FindFormerSubscriber(String topic, MessageOption option) implements Query {}
+
   /** Counts the milliseconds of log time. */
   record ShowTime() implements Query {}
 
@@ -50,6 +53,7 @@ public sealed interface Query {
       case Peek(String topic, int max, long after) ->
           "peek " + topic + " up to " + max + (after == 0 ? "" : " after #" + after);
       case FindAnswered(long session, long sequence) -> "find " + session + "/" + sequence;
+      case FindFormerSubscriber(String topic, _) -> "former subscribers of " + topic;
       case Oldest(String topic) -> "oldest of " + topic;
       case FindDelivered(String topic, long messageId) -> "find " + topic + " #" + messageId;
     };

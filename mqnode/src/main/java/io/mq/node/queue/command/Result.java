@@ -172,6 +172,8 @@ public sealed interface Result {
     TOPIC_UNKNOWN,
     /** The limits in the topic's settings do not allow the put. */
     TOPIC_FULL,
+    /** A message alone exceeds the limit of a topic that drops its oldest messages. */
+    TOO_LARGE,
     /** The settings are not those that the command expects. */
     SETTINGS_CHANGED,
     /** Whether a topic is ordered can change only while it is empty. */
@@ -184,7 +186,10 @@ public sealed interface Result {
     /** A faithful topic was purged or deleted less than a minute ago. */
     TOO_SOON,
     SESSIONS_FULL,
-    /** The topic has more overdue work than one command may do. The leader repeats the command. */
+    /**
+     * The topic has more overdue work than one command may do, or its next message must be checked
+     * first. The leader repeats the command.
+     */
     BEHIND,
     /** Too many messages come before those that a peek asks for. */
     TOO_FAR;

@@ -109,6 +109,7 @@ public record LogExcerpt(LogIndex after, List<Entry> entries) {
           Command.Acknowledge _,
           Command.Return _,
           Command.Extend _,
+          Command.Mark _,
           Command.Purge _,
           Command.Redrive _,
           Command.RemoveExpired _,

@@ -2,21 +2,23 @@ package io.mq.node.server.api;
 
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageOption;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
-import io.mq.node.queue.command.TopicSettings.Deduplication;
 import io.mq.node.server.http.ApiException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Rejects the puts of one request whose {@code group} or {@code deduplicationId} neither the topic
- * nor any of its subscribers would honour. The producer would rely on an order, or on safe retries,
- * that it does not get. It also rejects a delay that the message would survive in none of them. Not
- * thread-safe.
+ * nor any of its subscribers, present or former, would honour. The producer would rely on an order,
+ * or on safe retries, that it does not get. It also rejects a delay that the message would survive
+ * in none of them. Not thread-safe.
  */
 final class PutOptions {
 
@@ -72,18 +74,20 @@ final class PutOptions {
     return replica.query(query, Result.Counted.class).messages() > 0;
   }
 
-  private static Optional<String> objection(Command.Put put, List<Result.TopicInfo> receivers) {
-    boolean deduplicates = false;
-    boolean orders = false;
-    boolean delaysGroups = false;
-    for (Result.TopicInfo receiver : receivers) {
-      TopicSettings settings = receiver.settings();
-      deduplicates |= settings.deduplication() != Deduplication.OFF;
-      orders |= settings.ordered();
-      delaysGroups |= settings.ordered() && settings.delayMillis() > 0;
+  private Optional<String> objection(Command.Put put, List<Result.TopicInfo> receivers) {
+    boolean delaysGroups =
+        receivers.stream()
+            .map(Result.TopicInfo::settings)
+            .anyMatch(settings -> settings.ordered() && settings.delayMillis() > 0);
+    Set<MessageOption> honoured = EnumSet.noneOf(MessageOption.class);
+    for (MessageOption option : MessageOption.values()) {
+      if (put.messages().stream().anyMatch(option::isIn) && isHonoured(option, receivers)) {
+        honoured.add(option);
+      }
     }
     for (Message message : put.messages()) {
-      if (message.deduplicationId().isPresent() && !deduplicates) {
+      if (message.deduplicationId().isPresent()
+          && !honoured.contains(MessageOption.DEDUPLICATION_ID)) {
         return Optional.of(
             "deduplicationId would have no effect, because the topic does not deduplicate; set its"
                 + " deduplication to by_id, or leave the id out");
@@ -97,7 +101,7 @@ final class PutOptions {
       if (message.group().isEmpty()) {
         continue;
       }
-      if (!orders) {
+      if (!honoured.contains(MessageOption.GROUP)) {
         return Optional.of(
             "group would have no effect, because the topic is not ordered; make it ordered, or"
                 + " leave the group out");
@@ -111,6 +115,22 @@ final class PutOptions {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * A producer does not know the subscribers, so its puts must not fail when one of them leaves.
+   */
+  private boolean isHonoured(MessageOption option, List<Result.TopicInfo> receivers)
+      throws ApiException {
+    if (receivers.stream().anyMatch(receiver -> option.isHonouredBy(receiver.settings()))) {
+      return true;
+    }
+    if (receivers.isEmpty()) {
+      return false;
+    }
+    // This node's state is at least as recent as the receivers, which it has listed before.
+    Query query = new Query.FindFormerSubscriber(receivers.getFirst().topic(), option);
+    return replica.queryLocally(query, Result.Counted.class).messages() > 0;
   }
 
   private static boolean expiresEverywhere(long delayMillis, List<Result.TopicInfo> receivers) {

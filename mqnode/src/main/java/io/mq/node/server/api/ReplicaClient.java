@@ -336,6 +336,11 @@ public final class ReplicaClient {
       case TOPIC_EXISTS -> new ApiException(ErrorCode.TOPIC_EXISTS, "the topic already exists");
       case TOPIC_UNKNOWN -> new ApiException(ErrorCode.TOPIC_UNKNOWN, "the topic does not exist");
       case TOPIC_FULL -> new ApiException(ErrorCode.TOPIC_FULL, "the topic has reached its limit");
+      case TOO_LARGE ->
+          new ApiException(
+              ErrorCode.TOO_LARGE,
+              "a message is larger than the maxBytes of the topic or of one of its subscribers;"
+                  + " raise that limit");
       case SETTINGS_CHANGED ->
           new ApiException(ErrorCode.BUSY, "the settings were changed meanwhile; try again");
       case TOPIC_NOT_EMPTY ->

@@ -105,7 +105,7 @@ record RrmqRoutes(ReplicaClient replica, int maxBodyBytes) implements Route.Api 
         out -> {
           out.writeStartObject();
           out.writeBooleanField("success", true);
-          // A binary one was stored in an older format, without a mark. This is its last copy.
+          // Until all nodes are upgraded, an old binary one has no mark. This is its last copy.
           Responses.writeBody(out, body);
           out.writeEndObject();
         });

@@ -6,6 +6,7 @@ import io.mq.node.queue.command.Result;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * The leases of one subscriber, which decide what its stream does next. Each lease takes one of the
@@ -96,6 +97,16 @@ final class SubscriberLeases {
             receipt.messageId(), new Held(receipt.attempt(), now + extend.leaseMillis(), true));
       }
     }
+  }
+
+  /** Returns the lowest id of the messages that the subscriber holds. */
+  OptionalLong oldestId() {
+    return held.keySet().stream().mapToLong(Long::longValue).min();
+  }
+
+  /** Frees the place of a message that has left its topic without a receipt coming back. */
+  void removed(long messageId) {
+    held.remove(messageId);
   }
 
   /** Frees the place of a receipt. Returns false if it has none. */

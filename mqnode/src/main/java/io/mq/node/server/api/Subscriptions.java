@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +33,9 @@ final class Subscriptions {
 
   /** Comments sent at this interval detect closed connections, and show that the node is alive. */
   private static final long KEEP_ALIVE_MILLIS = 5_000;
+
+  /** How often a stream checks that the messages of its subscriber still exist. */
+  private static final long CHECK_MILLIS = 1_000;
 
   private static final byte[] COMMENT = ":\n\n".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] FAREWELL =
@@ -97,6 +101,7 @@ final class Subscriptions {
 
     private volatile CompletableFuture<Answer> next = new CompletableFuture<>();
     private volatile boolean disconnected;
+    private long nextCheckMillis = nowMillis() + CHECK_MILLIS;
 
     Subscriber(HttpRequest request, Command.Lease lease) {
       this.request = request;
@@ -140,15 +145,50 @@ final class Subscriptions {
     }
 
     /** Returns a wait only if it has lasted so long that a comment is due. */
-    private synchronized Step awaitStep() throws InterruptedException {
+    private Step awaitStep() throws InterruptedException {
       long end = nowMillis() + KEEP_ALIVE_MILLIS;
       while (true) {
-        long now = nowMillis();
-        Step step = leases.next(now, KEEP_ALIVE_MILLIS);
-        if (!(step instanceof Step.Wait(long millis)) || now >= end || disconnected) {
-          return step;
+        if (nowMillis() >= nextCheckMillis) {
+          freePlacesOfRemoved();
+          nextCheckMillis = nowMillis() + CHECK_MILLIS;
         }
-        wait(Math.min(millis, end - now));
+        synchronized (this) {
+          long now = nowMillis();
+          Step step = leases.next(now, KEEP_ALIVE_MILLIS);
+          if (!(step instanceof Step.Wait(long millis)) || now >= end || disconnected) {
+            return step;
+          }
+          wait(Math.min(CHECK_MILLIS, Math.min(millis, end - now)));
+        }
+      }
+    }
+
+    /**
+     * A purge or the deletion of the topic, through any API, ends leases without a receipt. Both
+     * remove all earlier messages, so the search ends at the first one that is still there.
+     */
+    private void freePlacesOfRemoved() {
+      for (OptionalLong id = oldestId(); id.isPresent(); id = oldestId()) {
+        if (!isRemoved(id.getAsLong())) {
+          return;
+        }
+        synchronized (this) {
+          leases.removed(id.getAsLong());
+        }
+      }
+    }
+
+    private synchronized OptionalLong oldestId() {
+      return leases.oldestId();
+    }
+
+    private boolean isRemoved(long messageId) {
+      Query find = new Query.FindDelivered(lease.topic(), messageId);
+      try {
+        return client.queryLocally(find, Result.Counted.class).messages() == 0;
+      } catch (ApiException e) {
+        // After any other failure, the next check asks again.
+        return e.code() == ErrorCode.TOPIC_UNKNOWN;
       }
     }
 

@@ -1,5 +1,6 @@
 package io.mq.node.server.sqs;
 
+import io.mq.node.queue.command.XmlText;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;

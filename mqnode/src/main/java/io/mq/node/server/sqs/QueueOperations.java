@@ -3,6 +3,7 @@ package io.mq.node.server.sqs;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings;
+import io.mq.node.queue.command.XmlText;
 import io.mq.node.server.api.IndirectRights;
 import io.mq.node.server.http.ApiException;
 import io.mq.shared.wire.ErrorCode;

@@ -1,6 +1,7 @@
 package io.mq.node.server.sqs;
 
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Query;
@@ -62,7 +63,8 @@ final class ReceiveOperations {
     long leaseMillis =
         visibility.isEmpty() ? Command.Lease.OF_TOPIC : Math.max(1, visibility.getAsInt() * 1000L);
     Wanted wanted = Wanted.read(parameters);
-    Command.Lease plain = new Command.Lease(queue.name(), max, leaseMillis).forText();
+    Command.Lease plain =
+        new Command.Lease(queue.name(), max, leaseMillis).accepting(carried(request));
     Command.Lease lease = plain.withRequestId(attemptId(request, queue));
     // Waiting costs more than a request, so it begins only if there is nothing to receive.
     List<Delivered> received;
@@ -131,9 +133,8 @@ final class ReceiveOperations {
   }
 
   /**
-   * Returns the messages that the response can carry unchanged, and gives the others back. A lease
-   * passes over only those that were marked as binary: not those of older formats, nor texts that
-   * XML forbids.
+   * Returns the messages that the response can carry unchanged, and gives the others back. There
+   * are others only during an upgrade, while the cluster's format lacks the marks of content.
    */
   private List<Delivered> sendable(Request request, Queue queue, List<Delivered> leased)
       throws ApiException {
@@ -143,7 +144,7 @@ final class ReceiveOperations {
     Set<Optional<String>> blockedGroups = new HashSet<>();
     for (Delivered each : leased) {
       Message message = each.stored().message();
-      if (!canCarry(request.protocol(), message)) {
+      if (!carried(request).includes(Content.of(message))) {
         binary.add(each.receipt());
         blockedGroups.add(message.group());
       } else if (queue.topic().settings().ordered() && blockedGroups.contains(message.group())) {
@@ -157,13 +158,8 @@ final class ReceiveOperations {
     return sendable;
   }
 
-  private static boolean canCarry(Protocol protocol, Message message) {
-    return !message.body().isBinary()
-        && (protocol instanceof JsonProtocol
-            || (XmlText.isValid(message.body().text())
-                && XmlText.isValid(message.group().orElse(""))
-                && XmlText.isValid(message.deduplicationId().orElse(""))
-                && message.attributes().values().stream().allMatch(XmlText::isValid)));
+  private static Content carried(Request request) {
+    return request.protocol() instanceof JsonProtocol ? Content.TEXT : Content.XML_TEXT;
   }
 
   private void giveBack(Queue queue, List<Receipt> receipts, Command.Handling why)

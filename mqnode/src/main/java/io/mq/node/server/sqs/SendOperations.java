@@ -5,6 +5,7 @@ import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Message;
 import io.mq.node.queue.command.Result;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
+import io.mq.node.queue.command.XmlText;
 import io.mq.node.server.api.ReplicaClient;
 import io.mq.node.server.auth.Digests;
 import io.mq.node.server.http.ApiException;

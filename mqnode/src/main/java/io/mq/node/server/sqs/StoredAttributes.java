@@ -1,5 +1,6 @@
 package io.mq.node.server.sqs;
 
+import io.mq.node.queue.command.XmlText;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonLimits;

@@ -248,6 +248,7 @@ public final class QueueClient extends SimClient {
         end(Outcome.FAIL, null, node);
       }
       case TOPIC_FULL,
+          TOO_LARGE,
           TOPIC_NOT_EMPTY,
           SETTINGS_CHANGED,
           SESSION_UNKNOWN,

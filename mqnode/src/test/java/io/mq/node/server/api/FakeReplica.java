@@ -280,6 +280,7 @@ public final class FakeReplica implements PlainReplicaPort {
         topics.get(purge.topic()).clear();
         yield new Result.Counted(messages);
       }
+      case Command.Mark _ -> throw new IllegalStateException("no API sends it");
       case Command.Redrive redrive -> new Result.Counted(redrive.max());
       case Command.OpenSession ignored -> new Result.SessionOpened(42);
       case Command.CloseSession ignored -> new Result.SessionClosed();
@@ -332,8 +333,9 @@ public final class FakeReplica implements PlainReplicaPort {
       case Query.ListOrigins _ -> new Result.Topics(List.of());
       case Query.ListReceivers(String topic) ->
           new Result.Topics(topics.containsKey(topic) ? List.of(info(topic)) : List.of());
-      case Query.ShowTime _, Query.FindAnswered _ -> new Result.Counted(0);
-      case Query.FindDelivered ignored -> new Result.Counted(0);
+      case Query.ShowTime _, Query.FindAnswered _, Query.FindFormerSubscriber _ ->
+          new Result.Counted(0);
+      case Query.FindDelivered ignored -> new Result.Counted(1);
       case Query.Peek peek -> {
         ArrayDeque<Message> queue = topics.get(peek.topic());
         ArrayDeque<Message> before = queue == null ? new ArrayDeque<>() : queue.clone();

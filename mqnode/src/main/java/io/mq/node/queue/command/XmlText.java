@@ -1,13 +1,14 @@
-package io.mq.node.server.sqs;
+package io.mq.node.queue.command;
 
 /** Texts that XML can contain, which are those that SQS accepts. */
-final class XmlText {
+public final class XmlText {
 
   private static final int REPLACEMENT = 0xFFFD;
 
   private XmlText() {}
 
-  static boolean isValid(String text) {
+  /** Returns true if XML allows all characters of a text. */
+  public static boolean isValid(String text) {
     for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
       if (!isValid(text.codePointAt(i))) {
         return false;
@@ -17,7 +18,7 @@ final class XmlText {
   }
 
   /** Returns the text with U+FFFD in place of characters that are not allowed. */
-  static String valid(String text) {
+  public static String valid(String text) {
     if (isValid(text)) {
       return text;
     }
