@@ -11,6 +11,7 @@ import io.mq.shared.client.Call.Retry;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
+import io.mq.shared.wire.Pipelining;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 
 /**
  * Sends requests that take effect exactly once, however often they are retried. It sends one
@@ -80,6 +82,18 @@ public final class MqSession implements AutoCloseable {
   /** Like {@link LeasedMessage}, with the bytes of a message that need not be UTF-8. */
   @SuppressWarnings("ArrayRecordComponent") // Callers own the array, and do not compare messages.
   public record LeasedBytes(String receipt, byte[] bytes) {}
+
+  /**
+   * A message of {@link #leaseAhead}.
+   *
+   * @param attempt counts from 1. A lease that was returned is no attempt
+   */
+  @SuppressWarnings("ArrayRecordComponent") // As above.
+  public record LeasedAhead(String receipt, int attempt, byte[] bytes) {}
+
+  /** Like {@link PeekedMessage}, with the bytes of a message that need not be UTF-8. */
+  @SuppressWarnings("ArrayRecordComponent") // As above.
+  public record PeekedBytes(long id, byte[] bytes) {}
 
   /** Longer waits take several requests, so that a node that hangs is noticed. */
   private static final long MAX_WAIT_MILLIS = 10_000;
@@ -295,15 +309,39 @@ public final class MqSession implements AutoCloseable {
   public Outcome<List<LeasedBytes>> leaseBytes(
       String topic, int max, long leaseMillis, long waitMillis) {
     Change lease = Changes.lease(topic, Json.object("max", max, "leaseMillis", leaseMillis));
+    return lease(topic, lease, waitMillis, Replies::leased, bytes -> new LeasedBytes("", bytes));
+  }
+
+  /**
+   * Like {@link #leaseBytes}, but the lease is no delivery if it is returned or expires. It becomes
+   * one through {@link #reportStarted} or {@link #reportFailed}.
+   */
+  public Outcome<List<LeasedAhead>> leaseAhead(
+      String topic, int max, long leaseMillis, long waitMillis) {
+    Change lease =
+        Changes.lease(
+            topic,
+            Json.object(
+                "max", max, "leaseMillis", leaseMillis, "aheadBytes", Pipelining.MAX_BYTES));
+    return lease(
+        topic, lease, waitMillis, Replies::leasedAhead, bytes -> new LeasedAhead("", 1, bytes));
+  }
+
+  private <T> Outcome<List<T>> lease(
+      String topic,
+      Change lease,
+      long waitMillis,
+      Reader<List<T>> reader,
+      Function<byte[], T> withoutLease) {
     long start = System.nanoTime();
     // A request that may wait travels alone, so a busy consumer first asks without waiting.
     long left = expectsMessages ? 0 : waitMillis;
-    Outcome<List<LeasedBytes>> leased;
+    Outcome<List<T>> leased;
     Deadline deadline;
     do {
       long longest = buffer.isIdle() ? MAX_WAIT_MILLIS : SHORT_WAIT_MILLIS;
       deadline = new Deadline(Clock.now(), timeoutMillis, Math.clamp(left, 0, longest), isStrict);
-      leased = change(lease, Replies::leased, deadline);
+      leased = change(lease, reader, deadline);
       left = waitMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
     } while (isRefused(leased, ErrorCode.QUEUE_EMPTY)
         && left > 0
@@ -311,7 +349,7 @@ public final class MqSession implements AutoCloseable {
     expectsMessages = leased instanceof Outcome.Done && client.caller().lane(lastNode).isBusy();
     if (isRefused(leased, ErrorCode.NOT_FOUND) && client.route().leadsToOtherProgram()) {
       return get(topic, deadline)
-          .map(text -> List.of(new LeasedBytes("", text.getBytes(StandardCharsets.UTF_8))));
+          .map(text -> List.of(withoutLease.apply(text.getBytes(StandardCharsets.UTF_8))));
     }
     return leased;
   }
@@ -338,6 +376,21 @@ public final class MqSession implements AutoCloseable {
     return settle("extend", topic, receipts, Map.of("leaseMillis", leaseMillis));
   }
 
+  /** Like {@link #extend}, and makes a lease of {@link #leaseAhead} a delivery if it expires. */
+  public Outcome<List<String>> reportStarted(String topic, String receipt, long leaseMillis) {
+    return report(topic, receipt, "started", leaseMillis);
+  }
+
+  /** Makes a lease of {@link #leaseAhead} a delivery. The message comes again after the pause. */
+  public Outcome<List<String>> reportFailed(String topic, String receipt, long pauseMillis) {
+    return report(topic, receipt, "failed", pauseMillis);
+  }
+
+  private Outcome<List<String>> report(String topic, String receipt, String handling, long millis) {
+    return settle(
+        "extend", topic, List.of(receipt), Json.object("leaseMillis", millis, "handling", handling));
+  }
+
   private Outcome<List<String>> settle(
       String how, String topic, List<String> receipts, Map<String, Object> parameters) {
     return change(Changes.settle(how, topic, receipts, parameters), Replies::stale, deadline());
@@ -351,8 +404,17 @@ public final class MqSession implements AutoCloseable {
 
   /** Like {@link #peek}, but begins behind the message with an id, or at the head for 0. */
   public Outcome<List<PeekedMessage>> peekAfter(String topic, long id, int max) {
-    String path = messagesPath(topic) + "?max=" + max + (id == 0 ? "" : "&after=" + id);
-    return ask(HttpRequest.of("GET", path), Replies::peeked, deadline());
+    return ask(peekRequest(topic, id, max), Replies::peeked, deadline());
+  }
+
+  /** Like {@link #peekAfter}, and leaves messages that are no text unchanged. */
+  public Outcome<List<PeekedBytes>> peekBytes(String topic, long id, int max) {
+    return ask(peekRequest(topic, id, max), Replies::peekedBytes, deadline());
+  }
+
+  private static HttpRequest peekRequest(String topic, long id, int max) {
+    return HttpRequest.of(
+        "GET", messagesPath(topic) + "?max=" + max + (id == 0 ? "" : "&after=" + id));
   }
 
   /** Returns the statistics of a topic. */

@@ -1,6 +1,8 @@
 package io.mq.shared.client;
 
+import io.mq.shared.client.MqSession.LeasedAhead;
 import io.mq.shared.client.MqSession.LeasedBytes;
+import io.mq.shared.client.MqSession.PeekedBytes;
 import io.mq.shared.client.MqSession.PeekedMessage;
 import io.mq.shared.client.MqSession.TopicInfo;
 import io.mq.shared.json.JsonObject;
@@ -42,6 +44,17 @@ final class Replies {
 
   static List<PeekedMessage> peeked(Reply response) throws IOException {
     return each(response, "messages", it -> new PeekedMessage(it.number("id"), text(it)));
+  }
+
+  static List<PeekedBytes> peekedBytes(Reply response) throws IOException {
+    return each(response, "messages", it -> new PeekedBytes(it.number("id"), bytes(it)));
+  }
+
+  static List<LeasedAhead> leasedAhead(Reply response) throws IOException {
+    return each(
+        response,
+        "messages",
+        it -> new LeasedAhead(it.text("receipt"), (int) it.number("attempt"), bytes(it)));
   }
 
   static List<LeasedBytes> leased(Reply response) throws IOException {

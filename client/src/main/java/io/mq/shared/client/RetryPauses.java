@@ -17,7 +17,7 @@ import java.util.PriorityQueue;
  * many more it has room for. When that room is used up, the consumer stops prefetching, and rests
  * after each failure. It does not stop, because it has to notice when its handler works again.
  */
-final class RetryPauses {
+public final class RetryPauses {
 
   private static final long FIRST_MILLIS = 1_000;
   private static final long MAX_GROWN_MILLIS = 60_000;
@@ -46,6 +46,11 @@ final class RetryPauses {
 
   /** When the pauses end. It does not grow beyond {@link #maxWaiting}, which is enough to count. */
   private final PriorityQueue<Long> ends = new PriorityQueue<>();
+
+  /** Creates pauses that grow with each attempt. */
+  public RetryPauses() {
+    this(ConsumerSettings.GROWING);
+  }
 
   /** Takes the delay of the settings, which may be {@link ConsumerSettings#GROWING}. */
   RetryPauses(long delayMillis) {
@@ -95,7 +100,7 @@ final class RetryPauses {
   }
 
   /** Books a failed attempt, and returns its pause. */
-  long pauseMillis(int attempt, long costNanos, long now) {
+  public long pauseMillis(int attempt, long costNanos, long now) {
     long booked = NANOSECONDS.toMillis(bookedUntil - now);
     bookedUntil = Math.max(bookedUntil, now) + 2 * costNanos;
     if (delayMillis != ConsumerSettings.GROWING || booked < FIRST_MILLIS) {
