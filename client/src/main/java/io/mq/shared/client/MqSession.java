@@ -388,7 +388,10 @@ public final class MqSession implements AutoCloseable {
 
   private Outcome<List<String>> report(String topic, String receipt, String handling, long millis) {
     return settle(
-        "extend", topic, List.of(receipt), Json.object("leaseMillis", millis, "handling", handling));
+        "extend",
+        topic,
+        List.of(receipt),
+        Json.object("leaseMillis", millis, "handling", handling));
   }
 
   private Outcome<List<String>> settle(

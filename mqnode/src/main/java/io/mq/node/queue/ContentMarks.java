@@ -6,7 +6,7 @@ import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.MessageTimes;
 import io.mq.node.queue.command.Result;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +35,7 @@ record ContentMarks(TopicMessages messages) {
 
   /** See {@link Command.Mark}. */
   Result mark(Command.Mark mark) {
-    Map<BodyRef, Content> contents = new HashMap<>();
+    Map<BodyRef, Content> contents = new LinkedHashMap<>();
     mark.messages().forEach(checked -> contents.put(checked.body(), checked.content()));
     List<QueuedMessage> marked = new ArrayList<>();
     messages.offerOnly(Content.UNCHECKED);
