@@ -85,9 +85,8 @@ public final class HttpServer implements AutoCloseable {
             server.setHandler(new HotRoutes(table, shared, requiresTls));
             server.setErrorHandler(ErrorResponses::jettyError);
           });
-          new JavalinRoutes(table, shared).install(routes, config);
+          new JavalinRoutes(table, shared, new RoutingLock()).install(routes, config);
         });
-    LazyFields.initialize(javalin.unsafe.servlet.getValue().getServlet());
     javalin.start();
     Server server = javalin.jettyServer().server();
     limits.connections().start(server);

@@ -4,15 +4,19 @@ import io.javalin.config.JavalinConfig;
 import io.javalin.http.Context;
 import io.javalin.http.HandlerType;
 import io.javalin.http.HttpResponseException;
+import jakarta.servlet.DispatcherType;
+import java.util.EnumSet;
 import java.util.List;
 import org.eclipse.jetty.ee10.servlet.ServletContextRequest;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.util.Callback;
 
 /** Gives Javalin the routes that are not hot, the WebSockets, and the requests without a route. */
-record JavalinRoutes(RouteTable table, Exchange.Port port) {
+record JavalinRoutes(RouteTable table, Exchange.Port port, RoutingLock routing) {
 
   void install(List<Route> routes, JavalinConfig config) {
+    config.jetty.modifyServletContextHandler(
+        handler -> handler.addFilter(routing, "/*", EnumSet.of(DispatcherType.REQUEST)));
     for (Route route : routes) {
       if (route.serving() instanceof Route.Serving.WebSocket socket) {
         config.jetty.modifyWebSocketServletFactory(factory -> {
@@ -41,6 +45,7 @@ record JavalinRoutes(RouteTable table, Exchange.Port port) {
 
   /** Returns when the response has been sent or has failed. */
   private void serve(Context ctx) {
+    routing.release();
     ServletContextRequest request = ServletContextRequest.getServletContextRequest(ctx.req());
     String method = request.getMethod();
     String path = request.getHttpURI().getPath();

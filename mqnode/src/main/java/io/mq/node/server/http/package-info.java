@@ -9,7 +9,6 @@
  * {@code FairQueue} keep a flood from delaying other clients.
  *
  * <p>Import rule: the JDK, {@code server.auth}, {@code server.tls}, {@code shared.config}, {@code
- * shared.id}, {@code shared.json}, {@code shared.wire}, Javalin with Kotlin's {@code Lazy}, and the
- * public API of Jetty.
+ * shared.id}, {@code shared.json}, {@code shared.wire}, and the public APIs of Javalin and Jetty.
  */
 package io.mq.node.server.http;

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.javalin.Javalin;
 import io.javalin.config.JavalinState;
+import io.javalin.json.JsonMapper;
 import io.mq.shared.wire.ErrorCode;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -22,8 +23,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import kotlin.Lazy;
+import java.util.concurrent.locks.ReentrantLock;
+import kotlin.LazyKt;
+import org.eclipse.jetty.ee10.servlet.FilterHolder;
+import org.eclipse.jetty.ee10.servlet.ServletHandler;
 import org.eclipse.jetty.http.HttpTester;
+import org.eclipse.jetty.server.Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -278,19 +283,42 @@ final class HttpServerIT {
     assertEquals(-1, socket.getInputStream().read());
   }
 
-  /**
-   * Javalin initializes these without a lock, so two first requests could get in each other's way.
-   */
+  /** Javalin asks for its JSON mapper while it initializes what all requests share. */
   @Test
-  void no_request_has_to_initialize_what_all_requests_share() throws Exception {
+  void a_request_waits_while_another_initializes_javalin_but_not_while_it_is_served()
+      throws Exception {
     JavalinState javalin = ((Javalin) field(server, "javalin")).unsafe;
-    Object forWebSockets = javalin.servlet.getValue().getServlet();
-    Object forHttp = field(forWebSockets, "httpServlet");
+    JsonMapper mapper = javalin.jsonMapper.getValue();
+    CompletableFuture<Boolean> heldMeanwhile = new CompletableFuture<>();
+    ReentrantLock routing = routingLock();
+    javalin.jsonMapper =
+        LazyKt.lazy(() -> {
+          heldMeanwhile.complete(routing.isHeldByCurrentThread());
+          return mapper;
+        });
 
-    assertTrue(javalin.jsonMapper.isInitialized());
-    for (Object servlet : List.of(forWebSockets, forHttp)) {
-      assertTrue(((Lazy<?>) field(servlet, "servletContextConfig$delegate")).isInitialized());
+    send(request("/javalin/slow", ""));
+    slowRequest.get();
+
+    assertTrue(heldMeanwhile.get());
+    try (Socket first = socket) {
+      connect();
+      send(request("/nowhere", ""));
+      assertEquals(404, receive().getStatus());
+      slowResponse.complete(text(new byte[0]));
+      assertEquals(
+          200, HttpTester.parseResponse(HttpTester.from(first.getInputStream())).getStatus());
     }
+  }
+
+  private ReentrantLock routingLock() throws ReflectiveOperationException {
+    Server jetty = ((Javalin) field(server, "javalin")).jettyServer().server();
+    for (FilterHolder each : jetty.getDescendant(ServletHandler.class).getFilters()) {
+      if (each.getFilter() instanceof RoutingLock filter) {
+        return (ReentrantLock) field(filter, "lock");
+      }
+    }
+    throw new AssertionError("requests reach Javalin without a lock");
   }
 
   private static Object field(Object owner, String name) throws ReflectiveOperationException {
