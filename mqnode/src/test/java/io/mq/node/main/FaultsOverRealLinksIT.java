@@ -6,22 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.node.server.api.HttpCaller;
 import io.mq.shared.wire.AdminState;
-import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Injects faults into running nodes. */
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-final class FaultsOverRealLinksIT {
-
-  private static final String[] TOKEN = {"Authorization", "Bearer token"};
-  private static final int DELAY_MILLIS = 150;
-
-  @TempDir private Path folder;
+final class FaultsOverRealLinksIT extends RealLinksFixture {
 
   @Test
   void a_put_waits_for_delayed_replies() throws Exception {
@@ -42,24 +32,6 @@ final class FaultsOverRealLinksIT {
 
         admin.call("DELETE", "/admin/faults", null, TOKEN);
         assertEquals(201, client.call("PUT", "/topic", "{\"topic\":\"u\"}").statusCode());
-      }
-    }
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void puts_are_fast_again_when_a_delay_is_cleared() throws Exception {
-    try (TestCluster cluster = started()) {
-      int leader = cluster.awaitLeader();
-      add(cluster, leader, "{'effect':'delay','delayMillis':" + DELAY_MILLIS + "}");
-      try (HttpCaller client = cluster.client(leader);
-          HttpCaller admin = cluster.admin(leader)) {
-        assertEquals(201, client.call("PUT", "/topic", "{\"topic\":\"t\"}").statusCode());
-
-        admin.call("DELETE", "/admin/faults", null, TOKEN);
-
-        assertTrue(fastestPutMillis(client) < DELAY_MILLIS);
       }
     }
   }
@@ -131,30 +103,5 @@ final class FaultsOverRealLinksIT {
       waitFor("another term").until(() -> cluster.state(leader).term() > before.term());
       cluster.awaitLeader();
     }
-  }
-
-  private TestCluster started() throws Exception {
-    TestCluster cluster = new TestCluster(folder, 3);
-    cluster.startAll();
-    return cluster;
-  }
-
-  private static void add(TestCluster cluster, int number, String fault) throws Exception {
-    try (HttpCaller admin = cluster.admin(number)) {
-      String body = "{\"faults\":[" + fault.replace('\'', '"') + "]}";
-      HttpResponse<String> answer = admin.call("PUT", "/admin/faults", body, TOKEN);
-      assertEquals(200, answer.statusCode(), answer.body());
-    }
-  }
-
-  /** On a busy machine any single put may be slow. */
-  private static long fastestPutMillis(HttpCaller client) throws Exception {
-    long fastest = Long.MAX_VALUE;
-    for (int i = 0; i < 5; i++) {
-      long begin = System.nanoTime();
-      client.call("PUT", "/message", "{\"topic\":\"t\",\"message\":\"x\"}");
-      fastest = Math.min(fastest, System.nanoTime() - begin);
-    }
-    return TimeUnit.NANOSECONDS.toMillis(fastest);
   }
 }

@@ -7,87 +7,17 @@ import io.mq.node.server.api.HttpCaller;
 import io.mq.shared.config.NodeLimits;
 import io.mq.shared.json.Json;
 import java.io.BufferedReader;
-import java.io.IOException;
-import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpTester;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Requests that wait for messages, over HTTP. */
-@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-final class LongPollingIT {
-
-  private static final String MESSAGES = "/v1/topics/t/messages";
-  private static final String TAKE = MESSAGES + "/take?waitMillis=";
-
-  @TempDir private Path folder;
-
-  private final List<AutoCloseable> open = new ArrayList<>();
-  private TestCluster cluster;
-  private int leader;
-  private HttpCaller client;
-
-  @BeforeEach
-  void start() throws Exception {
-    start(folder, 1);
-  }
-
-  private void start(Path data, int size) throws Exception {
-    cluster = new TestCluster(data, size);
-    cluster.startAll();
-    leader = cluster.awaitLeader();
-    client = cluster.client(leader);
-    assertEquals(201, client.call("PUT", "/v1/topics/t", null).statusCode());
-  }
-
-  @AfterEach
-  void stop() throws Exception {
-    for (AutoCloseable each : open) {
-      each.close();
-    }
-    client.close();
-    cluster.close();
-  }
-
-  private CompletableFuture<HttpResponse<String>> callLater(String path) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          try {
-            return client.call("POST", path, null);
-          } catch (IOException | InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-        },
-        task -> Thread.ofVirtual().start(task));
-  }
-
-  private void put(String message) throws Exception {
-    String answer = client.answer("POST", MESSAGES, message, "Content-Type", "text/plain");
-    assertTrue(answer.startsWith("201"), () -> answer + "; " + cluster.log);
-  }
-
-  private Socket send(String text) throws IOException {
-    Socket socket = new Socket(InetAddress.getLoopbackAddress(), cluster.address(leader).port());
-    open.add(socket);
-    socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
-    return socket;
-  }
-
-  private static String take(int waitMillis) {
-    return "POST " + TAKE + waitMillis + " HTTP/1.1\r\nHost: localhost\r\n\r\n";
-  }
+final class LongPollingIT extends LongPollingFixture {
 
   @Test
   void given_a_waiting_request_then_it_gets_the_next_message() throws Exception {
@@ -161,45 +91,6 @@ final class LongPollingIT {
   @Test
   void given_the_only_node_stops_then_every_waiting_client_gets_a_response() throws Exception {
     stopWithWaitingClients(50);
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void given_thousands_of_waiting_clients_then_a_node_tells_all_in_the_time_it_has_to_stop()
-      throws Exception {
-    stopWithWaitingClients(2_000);
-  }
-
-  private void stopWithWaitingClients(int count) throws Exception {
-    List<Socket> waiting = waitingClients(count);
-
-    cluster.stop(leader);
-
-    long told = waiting.stream().filter(each -> response(each).contains("STOPPING")).count();
-    assertEquals(count, told);
-  }
-
-  private List<Socket> waitingClients(int count) throws Exception {
-    List<Socket> waiting = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      waiting.add(send(take(30_000)));
-    }
-    awaitEarlierRequests();
-    return waiting;
-  }
-
-  /** Sends a request behind the others, so they all wait when it has ended. */
-  private void awaitEarlierRequests() throws Exception {
-    assertEquals(404, client.call("POST", TAKE + 300, null).statusCode());
-  }
-
-  private static String response(Socket socket) {
-    try {
-      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
-    } catch (IOException e) {
-      return e.toString();
-    }
   }
 
   @Test
@@ -307,18 +198,5 @@ final class LongPollingIT {
       // Keep-alives would fill these lines in two minutes.
       assertTrue(events.lines().limit(50).count() < 50);
     }
-  }
-
-  private int ready() throws Exception {
-    String topic = client.call("GET", "/v1/topics/t", null).body();
-    return Integer.parseInt(topic.replaceAll(".*\"ready\":(\\d+).*", "$1"));
-  }
-
-  private static String nextData(BufferedReader events) throws IOException {
-    String line = events.readLine();
-    while (!line.startsWith("data: ")) {
-      line = events.readLine();
-    }
-    return line;
   }
 }

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,25 +27,6 @@ class BenchRunIT {
   private static BenchPlan gets(int clients, Duration warmup) {
     return new BenchPlan(
         BenchPlan.Operation.GET, "t", clients, warmup, Duration.ofHours(1), 100, 2);
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void puts_for_the_planned_time() throws Exception {
-    BenchPlan plan =
-        new BenchPlan(
-            BenchPlan.Operation.PUT, "t", 4, Duration.ZERO, Duration.ofMillis(300), 100, 2);
-
-    BenchResult result =
-        new BenchRun(plan, _ -> {})
-            .run(() ->
-                () -> {
-                  Thread.sleep(2);
-                  return new Outcome.Done<>(2);
-                });
-
-    assertTrue(result.operations() > 0 && result.operations() <= 4 * 160, result.toString());
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.mq.node.server.peer;
 import static io.mq.node.server.peer.TwoNodes.N1;
 import static io.mq.node.server.peer.TwoNodes.N2;
 import static io.mq.node.server.peer.TwoNodes.NOT_CONNECTED;
-import static io.mq.node.server.peer.TwoNodes.PROMPT_MILLIS;
 import static io.mq.node.server.peer.TwoNodes.at;
 import static io.mq.node.server.peer.TwoNodes.identity;
 import static io.mq.node.server.peer.TwoNodes.message;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Links between nodes over real sockets. */
@@ -176,30 +174,6 @@ final class PeerLinksTest {
 
     assertEquals(0, nodes.events2.count("n1: lost"));
     assertEquals(0, nodes.events1.count("down n2"));
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void the_sender_notices_at_once_that_the_receiver_has_died() throws Exception {
-    TwoNodes.Server n2 = nodes.serveN2(identity(N2, "blue", "secret"), nodes.events2);
-    nodes.dialN2(identity(N1, "blue", "secret"), n2.port());
-    nodes.events1.await("up n2");
-
-    n2.close();
-
-    long millis = nodes.events1.await("down n2");
-    assertTrue(millis < PROMPT_MILLIS, millis + " ms");
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void the_receiver_notices_at_once_that_the_sender_has_died() throws Exception {
-    nodes.linkN1ToN2("secret", "secret").close();
-
-    long millis = nodes.events2.await("down n1");
-    assertTrue(millis < PROMPT_MILLIS, millis + " ms");
   }
 
   @Test

@@ -4,7 +4,6 @@ import static io.mq.node.Waits.waitFor;
 import static io.mq.node.server.peer.TwoNodes.N1;
 import static io.mq.node.server.peer.TwoNodes.N2;
 import static io.mq.node.server.peer.TwoNodes.NOT_CONNECTED;
-import static io.mq.node.server.peer.TwoNodes.PROMPT_MILLIS;
 import static io.mq.node.server.peer.TwoNodes.at;
 import static io.mq.node.server.peer.TwoNodes.awaitLog;
 import static io.mq.node.server.peer.TwoNodes.identity;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshot connections next to links, over real sockets. */
@@ -251,20 +249,6 @@ final class SnapshotConnectionIT {
     openSnapshotConnection().close();
 
     awaitLog(nodes.log2, DOWN_AT_N2);
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void closing_the_links_closes_it_at_once() throws Exception {
-    PeerLinks links = openSnapshotConnection();
-
-    long started = System.nanoTime();
-    links.close();
-    awaitLog(nodes.log2, DOWN_AT_N2);
-
-    long millis = Duration.ofNanos(System.nanoTime() - started).toMillis();
-    assertTrue(millis < PROMPT_MILLIS, millis + " ms");
   }
 
   @Test
