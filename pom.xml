@@ -31,13 +31,13 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- Libraries. jackson and slf4j follow what Javalin is built against. -->
+    <!-- Libraries. slf4j follows what Javalin is built against. -->
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <awssdk.version>2.61.10</awssdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <javalin.version>7.3.0</javalin.version>
     <jline.version>4.7.1</jline.version>
     <jol.version>0.17</jol.version>
@@ -46,9 +46,9 @@
     <okhttp.version>5.5.1</okhttp.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.10.0</prometheus.version>
-    <pty4j.version>0.13.12</pty4j.version>
+    <pty4j.version>0.14.0</pty4j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.7</snakeyaml.version>
+    <snakeyaml.version>3.2</snakeyaml.version>
     <source-sans.version>5.2.5</source-sans.version>
     <teavm.version>0.16.0</teavm.version>
 
@@ -178,7 +178,7 @@
       </dependency>
 
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
@@ -249,8 +249,8 @@
       </dependency>
       <dependency>
         <!-- Jackson asks for an older one. -->
-        <groupId>org.yaml</groupId>
-        <artifactId>snakeyaml</artifactId>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
         <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>

@@ -23,7 +23,7 @@
   <!-- src/archive/mq-client.pom names the same ones. -->
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>

@@ -35,7 +35,7 @@
     <!-- Error Prone must see the libraries that the other modules import. Depending on those modules would make it wait
          for their tests. -->
     <dependency>
-      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <groupId>tools.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>
     <dependency>

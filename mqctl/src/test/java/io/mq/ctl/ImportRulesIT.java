@@ -64,7 +64,7 @@ class ImportRulesIT {
 
   @Test
   void libraries_stay_in_the_packages_that_wrap_them() {
-    neverUses("io.mq.ctl..", resideInAPackage("com.fasterxml.."));
+    neverUses("io.mq.ctl..", resideInAPackage("tools.jackson.."));
     neverUses("io.mq.ctl.cli..", resideInAPackage("okhttp3.."));
     noClasses()
         .that()

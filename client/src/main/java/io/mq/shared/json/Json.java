@@ -1,22 +1,9 @@
 package io.mq.shared.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.json.JsonWriteFeature;
-import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +11,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.PrettyPrinter;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamWriteConstraints;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
+import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /**
  * Reads and writes JSON. Values are {@code Map<String, Object>} in the order written, {@code
@@ -36,8 +39,14 @@ import java.util.Optional;
  */
 public final class Json {
 
+  /** Of texts that come from mq's own programs and files. */
+  private static final int MAX_DEPTH = 1_000;
+
   private static final JsonFactory FACTORY =
-      new JsonFactoryBuilder()
+      JsonFactory.builder()
+          .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
+          .streamWriteConstraints(
+              StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
           // Writes characters beyond U+FFFF as UTF-8, not as two escapes.
           .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
           // By default each thread has buffers of its own: new ones for each virtual thread.
@@ -45,7 +54,8 @@ public final class Json {
           .build();
 
   private static final JsonFactory LIMITED =
-      new JsonFactoryBuilder(FACTORY)
+      FACTORY
+          .rebuild()
           .streamReadConstraints(
               StreamReadConstraints.builder()
                   .maxNestingDepth(JsonLimits.MAX_DEPTH)
@@ -85,9 +95,9 @@ public final class Json {
 
   /** Parses an object in UTF-8; see {@link #parse(String)}. */
   public static JsonObject parse(byte[] utf8) throws JsonException {
-    try (JsonParser in = FACTORY.createParser(utf8)) {
+    try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), utf8)) {
       return JsonObject.of(document(in), "");
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw invalid(e);
     }
   }
@@ -98,18 +108,18 @@ public final class Json {
    * @throws JsonException if {@code text} is not exactly one valid value
    */
   public static Object parseAny(String text) throws JsonException {
-    try (JsonParser in = FACTORY.createParser(text)) {
+    try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), text)) {
       return document(in);
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw invalid(e);
     }
   }
 
   /** Parses an object in UTF-8 from a client; see {@link JsonLimits}. */
   public static JsonObject parse(byte[] utf8, JsonLimits limits) throws JsonException {
-    try (JsonParser in = LIMITED.createParser(utf8)) {
+    try (JsonParser in = LIMITED.createParser(ObjectReadContext.empty(), utf8)) {
       return JsonObject.of(new JsonReader(in, limits).document(), "");
-    } catch (IOException e) {
+    } catch (JacksonException e) {
       throw invalid(e);
     }
   }
@@ -119,25 +129,27 @@ public final class Json {
     return parse(text.getBytes(StandardCharsets.UTF_8), limits);
   }
 
-  private static Object document(JsonParser in) throws IOException {
+  private static Object document(JsonParser in) throws JsonException {
     return new JsonReader(in, ANY_NUMBER_OF_VALUES).document();
   }
 
-  private static JsonException invalid(IOException e) {
-    if (e instanceof JsonException known) {
-      return known;
-    }
+  private static JsonException invalid(JacksonException e) {
     if (e instanceof StreamConstraintsException limit) {
       return new JsonException(JsonException.Kind.TOO_LARGE, describe(limit));
     }
-    String what = e.getMessage();
-    String where = "";
-    if (e instanceof JsonProcessingException syntax) {
-      what = syntax.getOriginalMessage();
-      JsonLocation at = syntax.getLocation();
-      where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
-    }
-    return new JsonException("invalid JSON" + where + ": " + what.lines().findFirst().orElse(""));
+    TokenStreamLocation at = e.getLocation();
+    String where = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+    String what = e.getOriginalMessage().lines().findFirst().orElse("");
+    return new JsonException("invalid JSON" + where + ": " + what);
+  }
+
+  /**
+   * Returns Jackson's unchecked exception as a checked one: that of the stream, if it has failed.
+   */
+  public static IOException checked(JacksonException e) {
+    return e instanceof JacksonIOException stream
+        ? stream.getCause()
+        : new IOException(e.getOriginalMessage(), e);
   }
 
   /** Returns which limit a text exceeds, without the name of Jackson's setting. */
@@ -184,38 +196,42 @@ public final class Json {
 
   /** Returns {@code value} as one line of JSON. */
   public static String write(Object value) {
-    return write(value, false);
+    return write(value, ObjectWriteContext.empty());
   }
 
   /** Returns {@code value} as indented JSON. */
   public static String writePretty(Object value) {
-    return write(value, true);
+    return write(
+        value,
+        new ObjectWriteContext.Base() {
+          @Override
+          public PrettyPrinter getPrettyPrinter() {
+            return new DefaultPrettyPrinter();
+          }
+        });
   }
 
-  private static String write(Object value, boolean pretty) {
+  private static String write(Object value, ObjectWriteContext layout) {
     StringWriter text = new StringWriter();
-    try (JsonGenerator out = FACTORY.createGenerator(text)) {
-      if (pretty) {
-        out.setPrettyPrinter(new DefaultPrettyPrinter());
-      }
+    try (JsonGenerator out = FACTORY.createGenerator(layout, text)) {
       write(out, value);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return text.toString();
   }
 
   /** Writes to a stream with a small buffer, for values too large to keep in memory as JSON. */
   public static void write(OutputStream stream, Writer writer) throws IOException {
-    try (JsonGenerator out = FACTORY.createGenerator(stream)) {
+    try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), stream)) {
       writer.write(out);
+    } catch (JacksonException e) {
+      throw checked(e);
     }
   }
 
   /** Writes fields into an object that has been started. */
-  public static void writeFields(JsonGenerator out, Map<?, ?> fields) throws IOException {
+  public static void writeFields(JsonGenerator out, Map<?, ?> fields) {
     for (Map.Entry<?, ?> entry : fields.entrySet()) {
-      out.writeFieldName(entry.getKey().toString());
+      out.writeName(entry.getKey().toString());
       write(out, entry.getValue());
     }
   }
@@ -244,12 +260,12 @@ public final class Json {
    */
   public static void readEach(InputStream stream, String list, ElementReader reader)
       throws IOException {
-    try (JsonParser in = FACTORY.createParser(stream)) {
+    try (JsonParser in = FACTORY.createParser(ObjectReadContext.empty(), stream)) {
       if (in.nextToken() != JsonToken.START_OBJECT) {
         throw new JsonException("expected a JSON object");
       }
       JsonReader values = new JsonReader(in, ANY_NUMBER_OF_VALUES);
-      for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+      for (String name = in.nextName(); name != null; name = in.nextName()) {
         if (in.nextToken() == JsonToken.START_ARRAY && name.equals(list)) {
           while (in.nextToken() != JsonToken.END_ARRAY) {
             reader.accept(JsonObject.of(values.value(), ""));
@@ -262,10 +278,12 @@ public final class Json {
       if (in.nextToken() != null) {
         throw new JsonException("invalid JSON: unexpected text after the end");
       }
+    } catch (JacksonException e) {
+      throw checked(e);
     }
   }
 
-  static void write(JsonGenerator out, Object value) throws IOException {
+  static void write(JsonGenerator out, Object value) {
     switch (value) {
       case null -> out.writeNull();
       case String text -> out.writeString(text);

@@ -1,12 +1,11 @@
 package io.mq.shared.json;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 
 /** Reads one JSON text into maps and lists. Stops as soon as it exceeds a limit. */
 final class JsonReader {
@@ -23,7 +22,7 @@ final class JsonReader {
     this.limits = limits;
   }
 
-  Object document() throws IOException {
+  Object document() throws JsonException {
     if (in.nextToken() == null) {
       throw new JsonException("invalid JSON: the text is empty");
     }
@@ -35,7 +34,7 @@ final class JsonReader {
   }
 
   /** Reads the value that begins with the current token. */
-  Object value() throws IOException {
+  Object value() throws JsonException {
     if (++values > limits.maxValues()) {
       throw new JsonException(
           JsonException.Kind.TOO_LARGE, "the JSON has more than " + limits.maxValues() + " values");
@@ -56,11 +55,11 @@ final class JsonReader {
       case VALUE_TRUE -> true;
       case VALUE_FALSE -> false;
       case VALUE_NULL -> null;
-      default -> in.getText();
+      default -> in.getString();
     };
   }
 
-  private Map<String, Object> object() throws IOException {
+  private Map<String, Object> object() throws JsonException {
     Map<String, Object> object = new LinkedHashMap<>();
     while (in.nextToken() != JsonToken.END_OBJECT) {
       String name = in.currentName();
@@ -73,7 +72,7 @@ final class JsonReader {
     return object;
   }
 
-  private List<Object> list() throws IOException {
+  private List<Object> list() throws JsonException {
     List<Object> list = new ArrayList<>();
     while (in.nextToken() != JsonToken.END_ARRAY) {
       list.add(value());

@@ -5,10 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Terminals;
@@ -27,6 +23,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Every command that prints data prints the same fields as JSON, YAML and TSV. */
 @Timeout(600)
@@ -253,7 +253,7 @@ class OutputFormatsIT {
       List<String> all = new ArrayList<>(fields);
       all.addAll(NOT_IN_TSV.getOrDefault(call, List.of()));
       assertFields(all, JsonMapper.builder().build(), call + " -o json");
-      assertFields(all, new ObjectMapper(new YAMLFactory()), call + " -o yaml");
+      assertFields(all, new YAMLMapper(), call + " -o yaml");
       List<String> lines = mqctl(call + " -o tsv").lines().toList();
       assertEquals(fields, List.of(lines.getFirst().split("\t")), call);
       for (String line : lines) {
@@ -268,7 +268,7 @@ class OutputFormatsIT {
     String text = mqctl(call);
     JsonNode first = mapper.readTree(text);
     List<String> names = new ArrayList<>();
-    (first.isArray() ? first.path(0) : first).fieldNames().forEachRemaining(names::add);
+    (first.isArray() ? first.path(0) : first).propertyNames().forEach(names::add);
     boolean nothing = first.isArray() && first.isEmpty();
     assertEquals(nothing ? List.of() : fields, names, call + ": " + text);
   }

@@ -4,8 +4,6 @@ import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mq.ctl.RequiredProgram;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -22,6 +20,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /** A real Prometheus, with the files in {@code examples/monitoring}. */
 class PrometheusIT {
@@ -72,7 +72,7 @@ class PrometheusIT {
   /** Only the panel for certificates stays empty, because this cluster has none. */
   private void everyPanelHasData(RealCluster cluster, String topic) throws IOException {
     List<String> queries =
-        JSON.readTree(FILES.resolve("dashboard.json").toFile()).findValuesAsText("expr");
+        JSON.readTree(FILES.resolve("dashboard.json").toFile()).findValuesAsString("expr");
     assertFalse(queries.isEmpty());
     for (String each : queries) {
       String query = each.replace("$job", "mq").replace("$__rate_interval", "1m");

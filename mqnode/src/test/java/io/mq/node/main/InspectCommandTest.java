@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.mq.node.raft.Entry;
 import io.mq.node.raft.HardState;
 import io.mq.node.raft.Output;
@@ -31,6 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 class InspectCommandTest {
 
@@ -89,9 +89,9 @@ class InspectCommandTest {
     assertEquals(4, inspect("-o", "json", directory.toString()), err.toString());
 
     JsonNode json = new JsonMapper().readTree(out.toString());
-    assertEquals("n2", json.get("node").asText());
+    assertEquals("n2", json.get("node").asString());
     assertEquals(false, json.get("intact").asBoolean());
-    assertEquals(SEGMENT, json.get("damages").get(0).get("file").asText());
+    assertEquals(SEGMENT, json.get("damages").get(0).get("file").asString());
     assertEquals(4, json.get("lastIndex").asLong());
     assertEquals(4, json.get("readableBehindDamage").asLong());
     assertArrayEquals(bytes, Files.readAllBytes(segment));

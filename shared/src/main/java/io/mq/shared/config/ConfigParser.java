@@ -1,21 +1,11 @@
 package io.mq.shared.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.TSFBuilder;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonLimits;
 import io.mq.shared.text.UserText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +16,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.TSFBuilder;
+import tools.jackson.core.TokenStreamFactory;
+import tools.jackson.core.TokenStreamLocation;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLParser;
 
 /** Reads YAML and JSON files within limits. */
 final class ConfigParser {
@@ -97,14 +100,12 @@ final class ConfigParser {
         throw new ConfigException(
             "line " + in.currentLocation().getLineNr() + ": " + Json.describe(e));
       }
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new ConfigException(describe(e, json) + invisible(text));
-    } catch (IOException e) {
-      throw new ConfigException(e.getMessage());
     }
   }
 
-  private Optional<ConfigValue> document() throws IOException, ConfigException {
+  private Optional<ConfigValue> document() throws ConfigException {
     if (in.nextToken() == null) {
       return Optional.empty();
     }
@@ -119,10 +120,18 @@ final class ConfigParser {
     return Optional.of(root);
   }
 
-  private static JsonParser parser(String text, boolean json) throws IOException {
-    TSFBuilder<?, ?> factory = json ? JsonFactory.builder() : YAMLFactory.builder();
-    factory.enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).streamReadConstraints(LIMITS);
-    return factory.build().createParser(text);
+  private static JsonParser parser(String text, boolean json) {
+    TokenStreamFactory factory =
+        json
+            ? limited(JsonFactory.builder()).build()
+            : new LenientYaml(limited(YAMLFactory.builder()));
+    return factory.createParser(ObjectReadContext.empty(), new StringReader(text));
+  }
+
+  private static <B extends TSFBuilder<?, B>> B limited(B factory) {
+    return factory
+        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+        .streamReadConstraints(LIMITS);
   }
 
   /** The parser takes a no-break space for a letter, and its message cannot show one. */
@@ -133,23 +142,24 @@ final class ConfigParser {
         : "";
   }
 
-  private static String describe(JsonProcessingException e, boolean json) {
-    if (e.getCause() instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null) {
+  private static String describe(JacksonException e, boolean json) {
+    if (e.getCause() instanceof MarkedYamlEngineException yaml
+        && yaml.getProblemMark().isPresent()) {
       String context =
-          yaml.getContext() == null || yaml.getContextMark() == null
+          yaml.getContext() == null || yaml.getContextMark().isEmpty()
               ? ""
               : " (%s from line %d)"
-                  .formatted(yaml.getContext(), yaml.getContextMark().getLine() + 1);
+                  .formatted(yaml.getContext(), yaml.getContextMark().get().getLine() + 1);
       return "line %d: invalid YAML: %s%s"
-          .formatted(yaml.getProblemMark().getLine() + 1, yaml.getProblem(), context);
+          .formatted(yaml.getProblemMark().get().getLine() + 1, yaml.getProblem(), context);
     }
-    JsonLocation location = e.getLocation();
+    TokenStreamLocation location = e.getLocation();
     String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
     String what = e.getOriginalMessage().lines().findFirst().orElse("");
     return where + "invalid " + (json ? "JSON" : "YAML") + ": " + what;
   }
 
-  private ConfigValue value(String fullPath) throws IOException, ConfigException {
+  private ConfigValue value(String fullPath) throws ConfigException {
     String path =
         fullPath.length() > MAX_PATH_LENGTH ? fullPath.substring(0, MAX_PATH_LENGTH) : fullPath;
     int line = in.currentTokenLocation().getLineNr();
@@ -163,7 +173,7 @@ final class ConfigParser {
           "line "
               + line
               + ": aliases such as *"
-              + in.getText()
+              + in.getString()
               + " are not supported; write the value");
     }
     if (isStrict && in.getTypeId() instanceof String tag && !tag.equals("tag:yaml.org,2002:str")) {
@@ -172,7 +182,7 @@ final class ConfigParser {
               + line
               + ": the file has a YAML tag, which has no effect; write the value itself");
     }
-    String written = in.currentToken().isScalarValue() ? in.getText() : "";
+    String written = in.currentToken().isScalarValue() ? in.getString() : "";
     if (in.currentToken().isNumeric()) {
       LIMITS.validateIntegerLength(written.length());
     }
@@ -193,7 +203,7 @@ final class ConfigParser {
     return new ConfigValue(path, line, value, written);
   }
 
-  private Map<String, ConfigValue> map(String path) throws IOException, ConfigException {
+  private Map<String, ConfigValue> map(String path) throws ConfigException {
     Map<String, ConfigValue> map = new LinkedHashMap<>();
     while (in.nextToken() != JsonToken.END_OBJECT) {
       String name = in.currentName();
@@ -211,7 +221,7 @@ final class ConfigParser {
     return map;
   }
 
-  private List<ConfigValue> list(String path) throws IOException, ConfigException {
+  private List<ConfigValue> list(String path) throws ConfigException {
     List<ConfigValue> list = new ArrayList<>();
     while (in.nextToken() != JsonToken.END_ARRAY) {
       list.add(value(path + "[" + list.size() + "]"));

@@ -1,8 +1,7 @@
 package io.mq.shared.history;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.mq.shared.history.Operation.Outcome;
+import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;
@@ -10,6 +9,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.json.JsonFactory;
 
 /** Writes histories in the formats of other checkers. */
 public final class HistoryExport {
@@ -39,41 +43,44 @@ public final class HistoryExport {
     }
     events.sort(Comparator.comparingLong(PorcupineEvent::index));
     Map<String, Integer> clients = new HashMap<>();
-    try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
-      json.disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET);
+    JsonFactory factory =
+        JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
+    try (JsonGenerator json = factory.createGenerator(ObjectWriteContext.empty(), out)) {
       json.writeStartArray();
       json.writeRaw('\n');
       for (PorcupineEvent event : events) {
         Operation operation = event.operation();
         json.writeStartObject();
-        json.writeNumberField(
+        json.writeNumberProperty(
             "ClientId", clients.computeIfAbsent(operation.process(), _ -> clients.size()));
-        json.writeBooleanField("Kind", event.isReturn());
-        json.writeObjectFieldStart("Value");
+        json.writeBooleanProperty("Kind", event.isReturn());
+        json.writeObjectPropertyStart("Value");
         writeValue(event, json);
         json.writeEndObject();
-        json.writeNumberField("Id", operation.op());
+        json.writeNumberProperty("Id", operation.op());
         json.writeEndObject();
         json.writeRaw('\n');
       }
       json.writeEndArray();
       json.writeRaw('\n');
+    } catch (JacksonException e) {
+      throw Json.checked(e);
     }
   }
 
-  private static void writeValue(PorcupineEvent event, JsonGenerator json) throws IOException {
+  private static void writeValue(PorcupineEvent event, JsonGenerator json) {
     Operation operation = event.operation();
     if (!event.isReturn()) {
-      json.writeStringField("f", operation.f());
-      json.writeStringField("topic", operation.topic());
+      json.writeStringProperty("f", operation.f());
+      json.writeStringProperty("topic", operation.topic());
       if (operation.argument() != null) {
-        json.writeFieldName("value");
+        json.writeName("value");
         json.writeRawValue(Values.json(operation.argument()));
       }
     } else if (operation.outcome() == Outcome.UNKNOWN) {
-      json.writeBooleanField("unknown", true);
+      json.writeBooleanProperty("unknown", true);
     } else if (operation.kind().mayHaveResult()) {
-      json.writeFieldName("value");
+      json.writeName("value");
       json.writeRawValue(Values.json(operation.result()));
     }
   }

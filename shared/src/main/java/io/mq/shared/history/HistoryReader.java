@@ -1,12 +1,5 @@
 package io.mq.shared.history;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.HistoryEvent.OperationEvent;
 import java.io.CharConversionException;
@@ -24,6 +17,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
 
 /**
  * Reads a history file. An incomplete last line, which remains when the writer is killed, ends the
@@ -88,8 +90,8 @@ public final class HistoryReader implements Closeable {
     this.in = in;
     this.name = name;
     try {
-      this.parser = FACTORY.createParser(in);
-    } catch (CharConversionException e) {
+      this.parser = FACTORY.createParser(ObjectReadContext.empty(), in);
+    } catch (JacksonException e) {
       throw invalid(1, e);
     }
     this.values = new ValueParser(parser, maxBytes);
@@ -162,9 +164,9 @@ public final class HistoryReader implements Closeable {
       }
       readFields();
       values.reserve(OPERATION_BYTES / 2);
-    } catch (StreamConstraintsException | CharConversionException e) {
+    } catch (StreamConstraintsException | JacksonIOException e) {
       throw invalid(parser.currentLocation().getLineNr(), e);
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       if (atEndOfInput()) {
         truncated = true;
         return Optional.empty();
@@ -174,11 +176,13 @@ public final class HistoryReader implements Closeable {
     return Optional.of(HistoryEvent.NEMESIS.equals(process) ? faultEvent() : operationEvent());
   }
 
-  private HistoryFormatException invalid(long line, IOException cause) {
-    String problem =
-        cause instanceof JsonProcessingException json
-            ? json.getOriginalMessage()
-            : cause.getMessage();
+  /** Returns what is wrong with the text, or the error of a stream that has failed. */
+  private IOException invalid(long line, JacksonException cause) {
+    if (cause instanceof JacksonIOException stream
+        && !(stream.getCause() instanceof CharConversionException)) {
+      return stream.getCause();
+    }
+    String problem = cause.getOriginalMessage();
     return new HistoryFormatException(
         at(line)
             + (cause instanceof StreamConstraintsException
@@ -202,7 +206,7 @@ public final class HistoryReader implements Closeable {
         throw new HistoryFormatException(
             at(1) + "expected a header such as {\"history\":2,\"workload\":\"queue\"}");
       }
-      while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
         String field = parser.currentName();
         parser.nextToken();
         switch (field) {
@@ -223,7 +227,7 @@ public final class HistoryReader implements Closeable {
           default -> parser.skipChildren();
         }
       }
-    } catch (JsonProcessingException | CharConversionException e) {
+    } catch (JacksonException e) {
       throw invalid(1, e);
     }
     if (version < 1 || version > History.Header.VERSION) {
@@ -245,7 +249,7 @@ public final class HistoryReader implements Closeable {
     value = null;
     node = null;
     error = null;
-    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
       String field = parser.currentName();
       parser.nextToken();
       switch (field) {
@@ -333,7 +337,7 @@ public final class HistoryReader implements Closeable {
     if (!token.isScalarValue()) {
       throw error(field + " must be a string");
     }
-    return parser.getText();
+    return parser.getString();
   }
 
   private String cached(String text) {

@@ -1,13 +1,16 @@
 package io.mq.shared.history;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonEOFException;
+import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 
 /**
  * Reads the JSON objects of another tool's history one by one: those of one array, or of one line
@@ -28,7 +31,11 @@ public final class JsonEntries implements Entries {
 
   /** Reads from a stream, which the caller closes. */
   public JsonEntries(InputStream in) throws IOException {
-    this.parser = HistoryReader.FACTORY.createParser(in);
+    try {
+      this.parser = HistoryReader.FACTORY.createParser(ObjectReadContext.empty(), in);
+    } catch (JacksonException e) {
+      throw Json.checked(e);
+    }
     this.values = new ValueParser(parser, Runtime.getRuntime().maxMemory() / 4);
   }
 
@@ -50,7 +57,7 @@ public final class JsonEntries implements Entries {
       hasLongEntries |= line() > firstLine;
       firstLine = Long.MAX_VALUE;
       return Optional.of(entry);
-    } catch (JsonEOFException e) {
+    } catch (UnexpectedEndOfInputException e) {
       // A file that was cut off loses one entry. An open bracket would swallow all that follow.
       if (!hasLongEntries
           && line() - (parser.currentLocation().getColumnNr() == 1 ? 1 : 0) > firstLine) {
@@ -59,7 +66,9 @@ public final class JsonEntries implements Entries {
       }
       truncated = true;
       return Optional.empty();
-    } catch (JsonProcessingException e) {
+    } catch (JacksonIOException e) {
+      throw e.getCause();
+    } catch (JacksonException e) {
       throw new IllegalArgumentException("cannot read the JSON: " + e.getOriginalMessage(), e);
     }
   }

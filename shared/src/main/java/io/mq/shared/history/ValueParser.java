@@ -1,14 +1,13 @@
 package io.mq.shared.history;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.StreamConstraintsException;
 
 /**
  * Parses the {@link Values} of a history, and counts the memory that they take, so that a file that
@@ -33,7 +32,7 @@ final class ValueParser {
   }
 
   /** Parses the value that begins with the current token. */
-  Object parse() throws IOException {
+  Object parse() {
     return switch (parser.currentToken()) {
       case START_OBJECT -> object();
       case START_ARRAY -> list();
@@ -41,7 +40,7 @@ final class ValueParser {
         if (parser.getNumberType() != JsonParser.NumberType.BIG_INTEGER) {
           yield number(parser.getLongValue());
         }
-        reserve(OBJECT_BYTES + parser.getTextLength());
+        reserve(OBJECT_BYTES + parser.getStringLength());
         yield parser.getBigIntegerValue();
       }
       case VALUE_NUMBER_FLOAT -> {
@@ -52,13 +51,13 @@ final class ValueParser {
       case VALUE_FALSE -> false;
       case VALUE_NULL -> null;
       default -> {
-        reserve(OBJECT_BYTES + parser.getTextLength());
-        yield parser.getText();
+        reserve(OBJECT_BYTES + parser.getStringLength());
+        yield parser.getString();
       }
     };
   }
 
-  private Long number(long value) throws IOException {
+  private Long number(long value) {
     int slot = (int) value & (numbers.length - 1);
     if (numbers[slot] == null || numbers[slot] != value) {
       reserve(2 * REFERENCE_BYTES);
@@ -67,7 +66,7 @@ final class ValueParser {
     return numbers[slot];
   }
 
-  private List<Object> list() throws IOException {
+  private List<Object> list() {
     reserve(OBJECT_BYTES);
     List<Object> list = new ArrayList<>();
     while (parser.nextToken() != JsonToken.END_ARRAY) {
@@ -77,7 +76,7 @@ final class ValueParser {
     return Arrays.asList(list.toArray()); // Without spare capacity. List.copyOf refuses nulls.
   }
 
-  private Map<String, Object> object() throws IOException {
+  private Map<String, Object> object() {
     reserve(MAP_BYTES);
     Map<String, Object> object = new LinkedHashMap<>();
     while (parser.nextToken() != JsonToken.END_OBJECT) {
@@ -90,7 +89,7 @@ final class ValueParser {
   }
 
   /** Counts memory that the history takes. */
-  void reserve(long more) throws StreamConstraintsException {
+  void reserve(long more) {
     bytes += more;
     if (bytes > maxBytes) {
       throw new StreamConstraintsException(

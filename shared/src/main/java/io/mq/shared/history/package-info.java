@@ -2,7 +2,7 @@
  * Job: recorded requests and responses of clients, with the faults at that time, and their file
  * format.
  *
- * <p>Import rule: the JDK and Jackson's streaming API.
+ * <p>Import rule: the JDK, {@code shared.json} and Jackson's streaming API.
  *
  * <p>A file contains a header, then one event per line in the order of {@code index}:
  *

@@ -1,25 +1,50 @@
 package io.mq.shared.json;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator.Feature;
-import com.fasterxml.jackson.dataformat.yaml.util.StringQuotingChecker;
-import java.io.IOException;
 import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import java.io.Writer;
 import java.util.regex.Pattern;
+import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.io.IOContext;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLGenerator;
+import tools.jackson.dataformat.yaml.YAMLWriteFeature;
+import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 
 /** Writes YAML. Values have the types that {@link Json} uses. */
 public final class Yaml {
 
-  private static final YAMLFactory FACTORY =
-      YAMLFactory.builder()
-          .disable(Feature.WRITE_DOC_START_MARKER)
-          .disable(Feature.SPLIT_LINES)
-          .enable(Feature.MINIMIZE_QUOTES)
-          .stringQuotingChecker(new Quoting())
-          .enable(Feature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS)
-          .build();
+  /** YAML 1.2 takes these for letters, and readers of YAML 1.1, such as PyYAML, for line breaks. */
+  private static final Pattern OLD_LINE_BREAK = Pattern.compile("[\\x85\\u2028\\u2029]");
+
+  private static final YAMLFactory FACTORY = new Factory();
+
+  /** Puts each text with an {@link #OLD_LINE_BREAK} into double quotes, where it can be escaped. */
+  private static final class Factory extends YAMLFactory {
+
+    Factory() {
+      super(
+          YAMLFactory.builder()
+              .disable(YAMLWriteFeature.WRITE_DOC_START_MARKER)
+              .disable(YAMLWriteFeature.SPLIT_LINES)
+              .enable(YAMLWriteFeature.MINIMIZE_QUOTES)
+              .enable(YAMLWriteFeature.ALWAYS_QUOTE_NUMBERS_AS_STRINGS));
+    }
+
+    @Override
+    protected YAMLGenerator _createGenerator(ObjectWriteContext context, IOContext io, Writer out) {
+      return new YAMLGenerator(
+          context, io, _streamWriteFeatures, _formatWriteFeatures, new Quoting(), out, null, null) {
+        @Override
+        protected ScalarEvent _scalarEvent(String text, ScalarStyle style) {
+          boolean needsEscapes = OLD_LINE_BREAK.matcher(text).find();
+          return super._scalarEvent(text, needsEscapes ? ScalarStyle.DOUBLE_QUOTED : style);
+        }
+      };
+    }
+  }
 
   /**
    * Also quotes what a reader of YAML 1.1 or 1.2 would take for a number, a date or a line break,
@@ -29,8 +54,7 @@ public final class Yaml {
 
     private static final Pattern NO_TEXT =
         Pattern.compile(
-            "(?s)[-+]?([0-9_]*+\\.?[0-9_]*+([eE][-+]?[0-9]+)?|0[xob][0-9a-fA-F_]+|\\.(?i:inf|nan))|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}|<<|=|[\\u2018\\u201C\\u201E].*|.*[\\r"
-                + "\\x85\\u2028\\u2029].*");
+            "(?s)[-+]?([0-9_]*+\\.?[0-9_]*+([eE][-+]?[0-9]+)?|0[xob][0-9a-fA-F_]+|\\.(?i:inf|nan))|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}|<<|=|[\\u2018\\u201C\\u201E].*|.*\\r.*");
 
     @Override
     public boolean needToQuoteValue(String value) {
@@ -43,11 +67,11 @@ public final class Yaml {
   /** Returns {@code value} as a document that ends with a newline. */
   public static String write(Object value) {
     StringWriter out = new StringWriter();
-    try (JsonGenerator generator = FACTORY.createGenerator(out)) {
+    try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       Json.write(generator, value);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
-    return out.toString();
+    return OLD_LINE_BREAK
+        .matcher(out.toString())
+        .replaceAll(it -> "\\\\u%04X".formatted((int) it.group().charAt(0)));
   }
 }

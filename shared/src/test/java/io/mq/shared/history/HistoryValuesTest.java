@@ -58,7 +58,7 @@ class HistoryValuesTest {
   @Test
   void input_beyond_a_limit_is_refused_even_in_the_last_line() {
     assertRefused("nesting depth (1001) exceeds the maximum allowed (1000)", "[".repeat(5_000));
-    assertRefused("length (2000) exceeds the maximum allowed (1000)", "9".repeat(2_000) + "}");
+    assertRefused("length (1001) exceeds the maximum allowed (1000)", "9".repeat(1_001) + "}");
     assertRefused("needs more than 1 MiB of memory", "[" + "{},".repeat(20_000) + "1]}");
   }
 

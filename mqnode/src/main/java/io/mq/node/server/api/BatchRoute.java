@@ -1,6 +1,5 @@
 package io.mq.node.server.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.mq.node.queue.command.Command;
 import io.mq.node.queue.command.Result;
 import io.mq.node.replica.Answer;
@@ -22,6 +21,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import tools.jackson.core.JsonGenerator;
 
 /**
  * {@code POST /v1/batch}: independent operations in one request. Each has the rights, the limits,
@@ -215,20 +215,20 @@ final class BatchRoute {
   private static void write(JsonGenerator out, HttpRequest request, List<Operation> operations)
       throws IOException {
     out.writeStartObject();
-    out.writeArrayFieldStart("results");
+    out.writeArrayPropertyStart("results");
     for (Operation each : operations) {
       out.writeStartObject();
-      out.writeNumberField("index", each.index);
+      out.writeNumberProperty("index", each.index);
       if (each.failure != null) {
         Json.writeFields(out, ErrorResponses.fields(request, each.failure));
       } else if (each.result instanceof Result.Appended appended) {
-        out.writeNumberField("status", 201);
+        out.writeNumberProperty("status", 201);
         Json.writeFields(out, Responses.fields(appended));
       } else if (each.result instanceof Result.ReceiptsChecked checked) {
-        out.writeNumberField("status", 200);
+        out.writeNumberProperty("status", 200);
         Json.writeFields(out, Responses.fields(checked));
       } else {
-        out.writeNumberField("status", 200);
+        out.writeNumberProperty("status", 200);
         Responses.writeMessages(out, (Result.Messages) each.result, true);
       }
       out.writeEndObject();

@@ -9,8 +9,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** Serves {@code openapi.yaml}, the description of {@code /v1} and the RRMQ API, as JSON. */
 final class OpenApi {
@@ -33,9 +34,12 @@ final class OpenApi {
               .replace("${maxBodyBytes}", Integer.toString(maxBodyBytes));
     }
     // The file shares its parts through aliases, which Jackson's parser does not resolve.
-    LoaderOptions options = new LoaderOptions();
-    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
-    Map<String, Object> document = new Yaml(options).load(text);
+    LoadSettings settings =
+        LoadSettings.builder()
+            .setSchema(new CoreSchema())
+            .setMaxAliasesForCollections(Integer.MAX_VALUE)
+            .build();
+    Map<?, ?> document = (Map<?, ?>) new Load(settings).loadFromString(text);
     document.remove("x-shared");
     return Json.writePretty(document);
   }

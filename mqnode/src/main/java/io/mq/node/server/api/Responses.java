@@ -1,6 +1,5 @@
 package io.mq.node.server.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.mq.node.queue.command.Body;
 import io.mq.node.queue.command.DeadLetter;
 import io.mq.node.queue.command.Message;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.stream.IntStream;
+import tools.jackson.core.JsonGenerator;
 
 /** Makes successful responses. */
 final class Responses {
@@ -73,19 +73,19 @@ final class Responses {
   static void writeTopic(JsonGenerator out, Result.TopicInfo topic, OptionalLong retryRoom)
       throws IOException {
     out.writeStartObject();
-    out.writeStringField("topic", topic.topic());
-    out.writeNumberField("ready", topic.ready());
-    out.writeNumberField("leased", topic.leased());
-    out.writeNumberField("delayed", topic.delayed());
+    out.writeStringProperty("topic", topic.topic());
+    out.writeNumberProperty("ready", topic.ready());
+    out.writeNumberProperty("leased", topic.leased());
+    out.writeNumberProperty("delayed", topic.delayed());
     if (topic.binary() > 0) {
-      out.writeNumberField("binary", topic.binary());
+      out.writeNumberProperty("binary", topic.binary());
     }
-    out.writeNumberField("nextMessageId", topic.nextMessageId());
-    out.writeNumberField("bytes", topic.bytes());
+    out.writeNumberProperty("nextMessageId", topic.nextMessageId());
+    out.writeNumberProperty("bytes", topic.bytes());
     if (retryRoom.isPresent()) {
-      out.writeNumberField("retryRoom", retryRoom.getAsLong());
+      out.writeNumberProperty("retryRoom", retryRoom.getAsLong());
     }
-    out.writeFieldName("settings");
+    out.writeName("settings");
     SettingsJson.write(out, topic.settings());
     out.writeEndObject();
   }
@@ -127,7 +127,7 @@ final class Responses {
   /** Writes the field {@code messages}. */
   static void writeMessages(JsonGenerator out, Result.Messages messages, boolean withReceipts)
       throws IOException {
-    out.writeArrayFieldStart("messages");
+    out.writeArrayPropertyStart("messages");
     for (Delivered message : messages.messages()) {
       writeMessage(out, message, withReceipts);
     }
@@ -171,13 +171,13 @@ final class Responses {
       throws IOException {
     Receipt receipt = message.receipt();
     out.writeStartObject();
-    out.writeNumberField("id", receipt.messageId());
+    out.writeNumberProperty("id", receipt.messageId());
     if (withReceipt && isLease(receipt)) {
-      out.writeNumberField("attempt", message.attempt());
+      out.writeNumberProperty("attempt", message.attempt());
       if (message.ahead().isOpen() && message.ahead().lost() > 1) {
-        out.writeNumberField("lostLeases", message.ahead().lost() - 1);
+        out.writeNumberProperty("lostLeases", message.ahead().lost() - 1);
       }
-      out.writeStringField("receipt", text(receipt));
+      out.writeStringProperty("receipt", text(receipt));
     }
     writeBody(out, message.body());
     writeOptions(out, message);
@@ -188,9 +188,9 @@ final class Responses {
   static void writeBody(JsonGenerator out, Body body) throws IOException {
     byte[] bytes = body.bytes();
     if (body.isBinary()) {
-      out.writeBinaryField("messageBase64", bytes);
+      out.writeBinaryProperty("messageBase64", bytes);
     } else {
-      out.writeFieldName("message");
+      out.writeName("message");
       out.writeUTF8String(bytes, 0, bytes.length);
     }
   }
@@ -198,18 +198,18 @@ final class Responses {
   private static void writeOptions(JsonGenerator out, Delivered message) throws IOException {
     Message put = message.stored().message();
     if (put.group().isPresent()) {
-      out.writeStringField("group", put.group().get());
+      out.writeStringProperty("group", put.group().get());
     }
     if (put.deduplicationId().isPresent()) {
-      out.writeStringField("deduplicationId", put.deduplicationId().get());
+      out.writeStringProperty("deduplicationId", put.deduplicationId().get());
     }
     SettingsJson.writeTexts(out, "attributes", put.attributes());
     if (message.deadLetter().isPresent()) {
       DeadLetter origin = message.deadLetter().get();
-      out.writeObjectFieldStart("deadLetter");
-      out.writeStringField("topic", origin.topic());
-      out.writeNumberField("id", origin.messageId());
-      out.writeNumberField("deliveries", origin.deliveries());
+      out.writeObjectPropertyStart("deadLetter");
+      out.writeStringProperty("topic", origin.topic());
+      out.writeNumberProperty("id", origin.messageId());
+      out.writeNumberProperty("deliveries", origin.deliveries());
       out.writeEndObject();
     }
   }

@@ -104,7 +104,7 @@ record RrmqRoutes(ReplicaClient replica, int maxBodyBytes) implements Route.Api 
         body.size(),
         out -> {
           out.writeStartObject();
-          out.writeBooleanField("success", true);
+          out.writeBooleanProperty("success", true);
           // Until all nodes are upgraded, an old binary one has no mark. This is its last copy.
           Responses.writeBody(out, body);
           out.writeEndObject();
@@ -119,8 +119,8 @@ record RrmqRoutes(ReplicaClient replica, int maxBodyBytes) implements Route.Api 
         topics,
         out -> {
           out.writeStartObject();
-          out.writeBooleanField("success", true);
-          out.writeArrayFieldStart("topics");
+          out.writeBooleanProperty("success", true);
+          out.writeArrayPropertyStart("topics");
           for (Result.TopicInfo topic : topics) {
             out.writeString(topic.topic());
           }

@@ -1,6 +1,5 @@
 package io.mq.node.server.api;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.mq.node.queue.command.TopicSettings;
 import io.mq.node.queue.command.TopicSettings.DeadLetters;
 import io.mq.node.queue.command.TopicSettings.Deduplication;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
 
 /** The settings of a topic as JSON. Stateless. */
 final class SettingsJson {
@@ -211,19 +211,20 @@ final class SettingsJson {
     write(out, TIME_TO_LIVE, settings.timeToLiveMillis(), usual.timeToLiveMillis());
     write(out, LEASE, settings.leaseMillis(), usual.leaseMillis());
     if (settings.deadLetters().isPresent()) {
-      out.writeStringField(DEAD_LETTER_TOPIC, settings.deadLetters().get().topic());
-      out.writeNumberField(MAX_DELIVERIES, settings.deadLetters().get().afterDeliveries());
+      out.writeStringProperty(DEAD_LETTER_TOPIC, settings.deadLetters().get().topic());
+      out.writeNumberProperty(MAX_DELIVERIES, settings.deadLetters().get().afterDeliveries());
     }
     write(out, MAX_MESSAGES, settings.limits().messages(), 0);
     write(out, MAX_BYTES, settings.limits().bytes(), 0);
     write(out, DROPS_OLDEST, settings.limits().dropsOldest());
     write(out, ORDERED, settings.ordered());
     if (settings.deduplication() != Deduplication.OFF) {
-      out.writeStringField(DEDUPLICATION, settings.deduplication().name().toLowerCase(Locale.ROOT));
+      out.writeStringProperty(
+          DEDUPLICATION, settings.deduplication().name().toLowerCase(Locale.ROOT));
     }
     write(out, ACCEPTS_EXPIRED, settings.acceptsExpired());
     if (settings.source().isPresent()) {
-      out.writeStringField(SOURCE, settings.source().get());
+      out.writeStringProperty(SOURCE, settings.source().get());
     }
     write(out, PUBLISHES_ONLY, settings.publishesOnly());
     write(out, KEEP_AGE, settings.deadLettersKeepAge());
@@ -235,13 +236,13 @@ final class SettingsJson {
   private static void write(JsonGenerator out, String name, long value, long usual)
       throws IOException {
     if (value != usual) {
-      out.writeNumberField(name, value);
+      out.writeNumberProperty(name, value);
     }
   }
 
   private static void write(JsonGenerator out, String name, boolean value) throws IOException {
     if (value) {
-      out.writeBooleanField(name, true);
+      out.writeBooleanProperty(name, true);
     }
   }
 
@@ -251,9 +252,9 @@ final class SettingsJson {
     if (texts.isEmpty()) {
       return;
     }
-    out.writeObjectFieldStart(name);
+    out.writeObjectPropertyStart(name);
     for (Map.Entry<String, String> text : texts.entrySet()) {
-      out.writeStringField(text.getKey(), text.getValue());
+      out.writeStringProperty(text.getKey(), text.getValue());
     }
     out.writeEndObject();
   }

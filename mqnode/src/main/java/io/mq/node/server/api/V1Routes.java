@@ -175,7 +175,7 @@ record V1Routes(
         topics,
         out -> {
           out.writeStartObject();
-          out.writeArrayFieldStart("topics");
+          out.writeArrayPropertyStart("topics");
           for (Result.TopicInfo topic : topics) {
             Responses.writeTopic(out, topic, OptionalLong.empty());
           }
