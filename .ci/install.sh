@@ -47,3 +47,30 @@ ln -sf ../npm/node_modules/.bin/tsc target/programs/
 python3 -c 'import boto3' 2> /dev/null || ln -sf /usr/bin/python3 /usr/bin/pytest target/programs/
 export PATH=$PWD/target/programs:$PATH
 mvn -B -ntp -q -f examples/systems/zookeeper dependency:copy-dependencies
+
+# Prints the number and the commit of each release, the last one first.
+releases() {
+  sed -nE 's/^\| ([0-9.]+) \| ([0-9a-f]{8}) \|.*/\1 \2/p' docs/operating/upgrading.md
+}
+
+# Outside of the checkout, whose own tests read all files in it.
+export MQ_RELEASES=${MQ_RELEASES:-${XDG_CACHE_HOME:-$HOME/.cache}/mq-releases}
+
+# Builds each release that stdin lists, unless an earlier run has.
+build_releases() {
+  while read -r number commit; do
+    release=$MQ_RELEASES/mq-release-$number
+    [[ ! -f $release/built ]] || continue
+    if ! git cat-file -e "$commit" 2> /dev/null; then
+      echo "$0: the checkout lacks commit $commit, from which release $number is built. Run git fetch --unshallow." >&2
+      exit 1
+    fi
+    echo "Building release $number in $release."
+    mkdir -p "$release"
+    git archive "$commit" | tar -x -C "$release"
+    (cd "$release" && mvn -B -ntp -q -Dquick -Dtrain.skip -pl mqctl,mqnode -am package < /dev/null)
+    touch "$release/built"
+  done
+}
+
+releases | awk 'NR == 1' | build_releases

@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 240 || 90 }}
     env:
       # A runner has only 14 GB of disk space.
-      COMMAND: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/soak -Dsoak.left.out=large-disk' || '.ci/run' }}
+      COMMAND: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/soak -Dit.test=*Soak,!BacklogSoak' || '.ci/run' }}
     container:
       # The example systems are tested in the versions that Debian ships.
       image: debian:12
@@ -31,7 +31,7 @@ jobs:
         run: sysctl --ignore -w kernel.apparmor_restrict_unprivileged_userns=0
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # The soak tests build the earlier releases.
+          fetch-depth: 0 # The tests of upgrades build the earlier releases.
       - uses: actions/setup-java@v6
         with:
           distribution: temurin

@@ -44,11 +44,12 @@ class ReadmeTourTest {
 
   static void takeTheTour(TerminalReader reader, Path folder) throws Exception {
     RequiredProgram.find("curl");
-    String clusterUp = blocks("README.md", "sh").getFirst().lines().findFirst().orElseThrow();
+    String clusterUp =
+        blocks(reader.readme().toString(), "sh").getFirst().lines().findFirst().orElseThrow();
     Matcher address = ADDRESS.matcher(String.join("\n", reader.type(clusterUp, List.of())));
     assertTrue(address.find(), "cluster up prints no address");
 
-    List<String> screens = blocks("README.md", "console");
+    List<String> screens = blocks(reader.readme().toString(), "console");
     assertEquals(3, screens.size());
     follow(reader, screens.get(0));
     follow(reader, screens.get(1));
@@ -59,18 +60,19 @@ class ReadmeTourTest {
 
   private static void runTheScript(TerminalReader reader, Path folder) throws Exception {
     Path script =
-        Files.writeString(folder.resolve("failover.mq"), blocks("README.md", "mq").getFirst());
+        Files.writeString(
+            folder.resolve("failover.mq"), blocks(reader.readme().toString(), "mq").getFirst());
 
     String verdict = reader.type("mqctl run '" + script + "'", List.of()).getLast();
 
     String quoted = "ends with `" + verdict.replaceAll("\\.$", "") + "`";
-    assertTrue(Files.readString(Path.of("../README.md")).contains(quoted), verdict);
+    assertTrue(Files.readString(reader.readme()).contains(quoted), verdict);
   }
 
   private static void follow(TerminalReader reader, String screen) throws Exception {
     for (Step step : steps(screen)) {
       if (step.command().equals("mqctl status")) {
-        // It only looks, and the election may not be over yet.
+        // It only looks, and a node may not have heard of the new leader yet.
         Waits.waitFor("the status of the README").untilAsserted(() -> check(reader, step));
       } else {
         check(reader, step);

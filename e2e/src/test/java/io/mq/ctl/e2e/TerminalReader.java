@@ -8,16 +8,35 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Types commands into a terminal of 80 columns, in the project's folder, as a reader who has no
+ * Types commands into a terminal of 80 columns, in the folder of a README, as a reader who has no
  * clusters yet.
  */
 public final class TerminalReader implements AutoCloseable {
 
   private final Tool mqctl;
+  private final Path home;
+  private final String setup;
   private String exports = "";
 
+  /** Reads the README of the project. */
   public TerminalReader() throws IOException {
-    mqctl = new Tool();
+    this(Tool.root(), "");
+  }
+
+  /**
+   * Reads the README in a folder.
+   *
+   * @param setup lines of the shell that run before each command
+   */
+  public TerminalReader(Path home, String setup) throws IOException {
+    this.mqctl = new Tool();
+    this.home = home;
+    this.setup = setup;
+  }
+
+  /** Returns the path of the README. */
+  public Path readme() {
+    return home.resolve("README.md");
   }
 
   /**
@@ -33,7 +52,7 @@ public final class TerminalReader implements AutoCloseable {
     }
     Map<String, String> environment =
         Map.of("TERM", "screen-256color", "XDG_STATE_HOME", mqctl.state().toString());
-    String script = "unset MQ_CLUSTER MQNODE; cd '" + Tool.root() + "'\n" + exports + command;
+    String script = "unset MQ_CLUSTER MQNODE; cd '" + home + "'\n" + setup + exports + command;
     try (Screen screen = new Screen(environment, Path.of("/bin/sh"), "-c", script)) {
       for (int i = 0; i < answers.size(); i++) {
         int prompts = i + 1;
