@@ -15,13 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Unpacks the archive far from the project, and follows its README on a machine without a JDK. */
 class ArchiveIT {
 
-  /** The launchers must not fall back on the JDK or the build that the tests use. */
-  private static final String WITHOUT_THE_BUILD =
-      """
-      unset JAVA_HOME MQ_JAVA_HOME MQ_JAVA_OPTS MQ_BUILT
-      PATH='%s':$PATH
-      """;
-
   @TempDir private Path folder;
 
   @Test
@@ -33,14 +26,17 @@ class ArchiveIT {
       assertTrue(file.toFile().setExecutable(true));
     }
 
-    try (TerminalReader reader = new TerminalReader(home, WITHOUT_THE_BUILD.formatted(broken))) {
+    // The launchers must not fall back on the JDK or the build that the tests use.
+    String setup = "unset JAVA_HOME MQ_JAVA_HOME MQ_JAVA_OPTS MQ_BUILT; PATH='" + broken + "':$PATH\n";
+
+    try (TerminalReader reader = new TerminalReader(home, setup)) {
       ReadmeTourTest.takeTheTour(reader, folder);
 
       // The launcher would also find a JDK in the usual folders, and start without its cache.
-      String log = "MQ_JAVA_OPTS='-Xlog:class+load:file=%s -XshowSettings:properties'";
       Path classes = folder.resolve("classes.log");
       Path settings = folder.resolve("settings.txt");
-      reader.type(log.formatted(classes) + " mqctl version 2> '" + settings + "'", List.of());
+      String options = "-XshowSettings:properties -Xlog:class+load:file=" + classes;
+      reader.type("MQ_JAVA_OPTS='" + options + "' mqctl version 2> '" + settings + "'", List.of());
       String runtime = "java.home = " + home.toRealPath().resolve("lib/runtime");
       assertTrue(Files.readString(settings).contains(runtime), Files.readString(settings));
       assertTrue(Files.readString(classes).contains("MqCtl source: shared objects file"));

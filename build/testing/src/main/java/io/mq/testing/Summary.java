@@ -25,6 +25,10 @@ public final class Summary {
    * many JVMs the tests may start, or {@code none}.
    */
   public static void main(String[] args) throws IOException {
+    System.exit(passes(args) ? 0 : 1);
+  }
+
+  static boolean passes(String... args) throws IOException {
     Path folder = Path.of(args[0]);
     List<Cost> costs = read(folder, Instant.parse(args[1]));
     if (costs.size() > 1) {
@@ -46,9 +50,8 @@ public final class Summary {
               + " or run mqctl in the test's JVM.%n",
           jvms, budget.getAsInt());
     }
-    if (isOverBudget || (!skips.isEmpty() && args[2].equals("forbidden"))) {
-      System.exit(1);
-    }
+    boolean hasForbiddenSkips = !skips.isEmpty() && args[2].equals("forbidden");
+    return !isOverBudget && !hasForbiddenSkips;
   }
 
   private static List<Cost> read(Path folder, Instant start) throws IOException {
