@@ -1,7 +1,10 @@
 package io.mq.node.queue;
 
+import io.mq.node.queue.command.BodyRef;
 import io.mq.node.queue.command.Command;
+import io.mq.node.queue.command.Content;
 import io.mq.node.queue.command.Message;
+import io.mq.node.queue.command.MessageOption;
 import io.mq.node.queue.command.Query;
 import io.mq.node.queue.command.Receipt;
 import io.mq.node.queue.command.Result;
@@ -96,6 +99,7 @@ enum Backlog {
         new Command.InSession(session, 1, 0, Long.MAX_VALUE, put),
         put,
         new Command.RetriablePut(put),
+        new Command.Mark("t", List.of(new Command.Checked(new BodyRef(4, 0, 3), Content.TEXT))),
         new Command.Get("t", 10),
         new Command.Lease("t", 10, 9_000),
         new Command.Redrive("t", Optional.empty(), 10),
@@ -124,6 +128,7 @@ enum Backlog {
         new Query.Oldest("t"),
         new Query.FindDelivered("t", 999_999),
         new Query.FindAnswered(1, 1),
+        new Query.FindFormerSubscriber("t", MessageOption.GROUP),
         new Query.ShowTime());
   }
 }
