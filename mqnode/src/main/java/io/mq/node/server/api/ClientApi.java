@@ -57,7 +57,9 @@ public final class ClientApi implements AutoCloseable {
     this.polling = new LongPolling(replica, timeoutMillis);
     Subscriptions subscriptions = new Subscriptions(replica, client);
     List<Route> routes = new ArrayList<>();
-    routes.addAll(new RrmqRoutes(client, limits.maxBodyBytes()).routes());
+    for (Route route : new RrmqRoutes(client, limits.maxBodyBytes()).routes()) {
+      routes.add(OwnHeaders.guardRrmq(route));
+    }
     routes.addAll(new V1Routes(client, polling, subscriptions, limits.maxBodyBytes()).routes());
     // The routes that do not count as in flight need no replica, and so no leader.
     routes.replaceAll(route ->

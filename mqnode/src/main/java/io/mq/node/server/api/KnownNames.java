@@ -22,6 +22,16 @@ final class KnownNames {
     return json;
   }
 
+  /** Like {@link #only}, for a body in which null removes a setting. */
+  static JsonObject onlyEvenIfNull(JsonObject json, List<String> known) throws ApiException {
+    for (String name : json.fields().keySet()) {
+      if (!known.contains(name)) {
+        throw unknown("field " + json.path(), name, known);
+      }
+    }
+    return json;
+  }
+
   /**
    * Returns the refusal of a name.
    *

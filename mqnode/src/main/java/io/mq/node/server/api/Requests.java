@@ -8,6 +8,7 @@ import io.mq.node.queue.command.Receipt;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.RequestJson;
+import io.mq.shared.config.TopicFields;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.ErrorCode;
@@ -28,7 +29,7 @@ import java.util.regex.Pattern;
 /** Parses and validates the paths, parameters, headers and bodies of requests. */
 final class Requests {
 
-  static final int MAX_TOPIC_BYTES = 249;
+  static final int MAX_TOPIC_BYTES = TopicFields.MAX_NAME_BYTES;
 
   /** The maximum number of messages in one put. */
   static final int MAX_PUT_MESSAGES = 1000;
@@ -67,7 +68,7 @@ final class Requests {
     return KnownNames.only(json(request), fields);
   }
 
-  /** Returns the body of an RRMQ request, which may have any fields. */
+  /** Returns a body that may have any fields, as those of RRMQ requests do. */
   static JsonObject json(HttpRequest request) throws ApiException, JsonException {
     return RequestJson.parse(request, MAX_JSON_VALUES);
   }
@@ -119,8 +120,11 @@ final class Requests {
     String contentType = request.header("Content-Type");
     String type = contentType == null ? "" : contentType.split(";", 2)[0].strip();
     return switch (type.toLowerCase(Locale.ROOT)) {
-      case "", "application/octet-stream", "text/plain" ->
-          inSession(request, Command.Put.of(topic, List.of(Body.of(request.body()))));
+      case "application/octet-stream" -> rawPut(request, topic);
+      case "", "text/plain" -> {
+        UnlabelledPut.reject(request);
+        yield rawPut(request, topic);
+      }
       case "application/json" -> {
         JsonObject json = json(request, PUT_FIELDS);
         yield chained(inSession(request, new Command.Put(topic, messages(json))), json);
@@ -131,6 +135,10 @@ final class Requests {
               "Content-Type must be application/octet-stream, text/plain or application/json; got "
                   + contentType);
     };
+  }
+
+  private static Command rawPut(HttpRequest request, String topic) throws ApiException {
+    return inSession(request, Command.Put.of(topic, List.of(Body.of(request.body()))));
   }
 
   /** Lets a put follow the request that its body names, if any. */
@@ -196,7 +204,7 @@ final class Requests {
               optionalText(json, "group"),
               deduplicationId(json),
               json.has("delayMillis")
-                  ? OptionalLong.of(json.number("delayMillis", 0, SettingsJson.MAX_DELAY_MILLIS))
+                  ? OptionalLong.of(json.number("delayMillis", 0, TopicFields.MAX_DELAY_MILLIS))
                   : OptionalLong.empty(),
               attributes,
               json.has("messageBase64")
@@ -313,15 +321,7 @@ final class Requests {
   }
 
   /** Returns true if the client would lose the bytes of a binary message that it takes. */
-  static boolean onlyText(HttpRequest request) throws ApiException {
-    String value = request.header(Headers.ONLY_TEXT);
-    if (value == null || value.equalsIgnoreCase("false")) {
-      return false;
-    }
-    if (!value.equalsIgnoreCase("true")) {
-      throw ApiException.badRequest(
-          "the header " + Headers.ONLY_TEXT + " must be true or false; got " + value);
-    }
-    return true;
+  static boolean onlyText(HttpRequest request) {
+    return "true".equalsIgnoreCase(request.header(Headers.ONLY_TEXT));
   }
 }

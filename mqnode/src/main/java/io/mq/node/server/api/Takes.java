@@ -3,7 +3,6 @@ package io.mq.node.server.api;
 import io.mq.node.server.http.ApiException;
 import io.mq.node.server.http.HttpRequest;
 import io.mq.shared.json.JsonObject;
-import io.mq.shared.wire.Headers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -14,25 +13,26 @@ import java.util.List;
  * parsed, by {@link KnownNames}.
  *
  * @param parameters the names in the query string
- * @param session whether the headers of a session make a retry take effect once
+ * @param headers those of mq that the route honours
  */
-record Takes(List<String> parameters, boolean body, boolean session) {
+record Takes(List<String> parameters, boolean body, OwnHeaders headers) {
 
-  static final Takes NOTHING = new Takes(List.of(), false, false);
-  static final Takes SESSION = new Takes(List.of(), false, true);
-
-  private static final List<String> SESSION_HEADERS =
-      List.of(Headers.SESSION, Headers.SEQUENCE, Headers.CONFIRMED);
+  static final Takes NOTHING = new Takes(List.of(), false, OwnHeaders.NONE);
+  static final Takes SESSION = new Takes(List.of(), false, OwnHeaders.SESSION);
 
   /** Enough of a body to recognize it in an error. */
   private static final int SHOWN_BYTES = 100;
 
   Takes andQuery(String... names) {
-    return new Takes(List.of(names), body, session);
+    return new Takes(List.of(names), body, headers);
   }
 
   Takes andBody() {
-    return new Takes(parameters, true, session);
+    return new Takes(parameters, true, headers);
+  }
+
+  Takes andOnlyText() {
+    return new Takes(parameters, body, headers.andOnlyText());
   }
 
   /** Rejects a request with a part that would have no effect. */
@@ -51,9 +51,7 @@ record Takes(List<String> parameters, boolean body, boolean session) {
               + "; got "
               + JsonObject.describe(start(request.body())));
     }
-    if (!session || request.header(Headers.SESSION) == null) {
-      checkNoSession(request);
-    }
+    headers.check(request);
   }
 
   private void checkQuery(List<String> names) throws ApiException {
@@ -64,17 +62,6 @@ record Takes(List<String> parameters, boolean body, boolean session) {
       }
       if (names.indexOf(name) < i) {
         throw ApiException.badRequest("the parameter " + name + " is repeated; give it once");
-      }
-    }
-  }
-
-  private void checkNoSession(HttpRequest request) throws ApiException {
-    for (String header : SESSION_HEADERS) {
-      if (request.header(header) != null) {
-        throw ApiException.badRequest(
-            session
-                ? "the header " + header + " requires " + Headers.SESSION
-                : "the header " + header + " has no effect on this route; remove it");
       }
     }
   }

@@ -26,6 +26,7 @@ import io.mq.node.server.http.HttpRequest;
 import io.mq.node.server.http.HttpResponse;
 import io.mq.node.server.http.Route;
 import io.mq.shared.config.Right;
+import io.mq.shared.config.TopicFields;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -43,8 +44,8 @@ import java.util.concurrent.CompletableFuture;
 record V1Routes(
     ReplicaClient replica, LongPolling polling, Subscriptions subscriptions, int maxBodyBytes) {
 
-  static final long MIN_LEASE_MILLIS = 100;
-  static final long MAX_LEASE_MILLIS = 43_200_000;
+  static final long MIN_LEASE_MILLIS = TopicFields.MIN_LEASE_MILLIS;
+  static final long MAX_LEASE_MILLIS = TopicFields.MAX_LEASE_MILLIS;
 
   static final int MAX_REDRIVEN_MESSAGES = 10_000;
   static final long DEFAULT_IDLE_MILLIS = 300_000;
@@ -58,7 +59,7 @@ record V1Routes(
     List<Route> routes = new ArrayList<>(sessionAndTopicRoutes());
     routes.addAll(messageRoutes());
     BatchRoute batch = new BatchRoute(replica, subscriptions, routes);
-    routes.add(change(POST, Batches.PATH, ANY_USER, NOTHING.andBody(), HOT, batch::handle));
+    routes.add(change(POST, Batches.PATH, ANY_USER, NOTHING.andBody().andOnlyText(), HOT, batch::handle));
     return routes;
   }
 
@@ -84,7 +85,7 @@ record V1Routes(
     Access consume = new Access.OnTopic(Right.CONSUME, Requests::topic);
     Access manage = new Access.OnTopic(Right.MANAGE, Requests::topic);
     Takes subscribe = NOTHING.andQuery("max", "leaseMillis");
-    Takes take = SESSION.andQuery("max", "waitMillis");
+    Takes take = SESSION.andQuery("max", "waitMillis").andOnlyText();
     Takes lease = SESSION.andQuery("max", "leaseMillis", "waitMillis", "aheadBytes", "perGroup");
     Takes body = SESSION.andBody();
     Takes extend = body.andQuery("leaseMillis", "handling");
@@ -199,7 +200,7 @@ record V1Routes(
     String topic = Requests.topic(request);
     TopicSettings settings =
         Requests.hasBody(request)
-            ? SettingsJson.read(Requests.json(request, SettingsJson.NAMES), TopicSettings.DEFAULT)
+            ? SettingsJson.read(Requests.json(request, TopicFields.NAMES), TopicSettings.DEFAULT)
             : TopicSettings.DEFAULT;
     checkSettings(request, topic, TopicSettings.DEFAULT, settings);
     replica.execute(request, new Command.CreateTopic(topic, settings), Result.TopicChanged.class);
@@ -208,7 +209,7 @@ record V1Routes(
 
   private HttpResponse changeTopic(HttpRequest request) throws ApiException, JsonException {
     String topic = Requests.topic(request);
-    JsonObject changes = Requests.json(request, SettingsJson.NAMES);
+    JsonObject changes = KnownNames.onlyEvenIfNull(Requests.json(request), TopicFields.NAMES);
     TopicSettings before =
         replica.query(new Query.ShowTopic(topic), Result.TopicInfo.class).settings();
     TopicSettings after = SettingsJson.read(changes, before);
@@ -318,10 +319,6 @@ record V1Routes(
 
   private CompletableFuture<HttpResponse> lease(HttpRequest request)
       throws ApiException, JsonException {
-    if (Requests.onlyText(request)) {
-      throw ApiException.badRequest(
-          "the header " + Headers.ONLY_TEXT + " has no effect on a lease; remove it");
-    }
     return receive(request, LeaseFields.of(request).lease(Requests.topic(request)));
   }
 

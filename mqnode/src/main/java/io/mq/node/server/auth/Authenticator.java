@@ -24,6 +24,10 @@ public final class Authenticator {
   /** Marks a request that a node forwards. Its certificate is the node's, and not the client's. */
   public static final String FORWARDED = "Mq-Forwarded";
 
+  /** The headers that tell a leader who has sent a request that a follower forwards. */
+  public static final List<String> FORWARDING_HEADERS =
+      List.of(FORWARDED, Vouchers.HEADER, Vouchers.OTHERS_HEADER);
+
   private static final String BEARER = "Bearer ";
 
   private final NodeSecrets secrets;

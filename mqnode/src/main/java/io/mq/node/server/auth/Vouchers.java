@@ -20,7 +20,7 @@ final class Vouchers {
   static final String HEADER = "Mq-Forwarded-User";
 
   /** Has the signatures with all secrets but the first, separated by spaces. */
-  private static final String OTHERS_HEADER = "Mq-Other-Proofs";
+  static final String OTHERS_HEADER = "Mq-Other-Proofs";
 
   private final List<byte[]> secrets;
 

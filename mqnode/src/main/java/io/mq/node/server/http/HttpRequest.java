@@ -22,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.util.HostPort;
 
@@ -174,6 +175,17 @@ public final class HttpRequest implements ReceivedRequest {
   @Override
   public String header(String name) {
     return head.headers().get(name);
+  }
+
+  /** Returns the names of the headers with a prefix in any case, each as often as it occurs. */
+  public List<String> headerNames(String prefix) {
+    List<String> names = new ArrayList<>();
+    for (HttpField field : head.headers()) {
+      if (field.getName().regionMatches(true, 0, prefix, 0, prefix.length())) {
+        names.add(field.getName());
+      }
+    }
+    return names;
   }
 
   /** Returns the body. It is empty before the handler is called. A wait may drop it. */

@@ -15,14 +15,14 @@ public final class RequestJson {
   /**
    * Parses the body of a request.
    *
-   * @throws ApiException TOO_LARGE if it exceeds a limit, BUSY if memory is low,
+   * @throws ApiException TOO_LARGE if it exceeds a limit or can never fit, BUSY if memory is low,
    *     UNSUPPORTED_MEDIA_TYPE if it is compressed
    * @throws JsonException if it is no JSON object
    */
   public static JsonObject parse(HttpRequest request, int maxValues)
       throws ApiException, JsonException {
     try {
-      return Json.parse(request.body(), new JsonLimits(maxValues, request.memory()::reserve));
+      return Json.parse(request.body(), new JsonLimits(maxValues, request.memory()::reserveForRequest));
     } catch (JsonException e) {
       if (e.kind() == JsonException.Kind.INVALID) {
         requireNoCompression(request);

@@ -1,5 +1,6 @@
 package io.mq.node.server.http;
 
+import io.mq.shared.wire.ErrorCode;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,13 +30,34 @@ public final class Transfer {
     this.disconnect = disconnect;
   }
 
-  /** Reserves memory until the request ends. Returns false if there is not enough. */
-  public synchronized boolean reserve(long bytes) {
-    if (isClosed || !budget.tryReserve(bytes)) {
-      return false;
+  /**
+   * Reserves memory for a part of the request, until it ends. Returns false if others hold too
+   * much.
+   *
+   * @throws ApiException TOO_LARGE if it would not fit on an idle node either, so that no client
+   *     retries it for ever
+   */
+  public synchronized boolean reserveForRequest(long bytes) throws ApiException {
+    if (!budget.fits(usedBytes + (waitsForClient ? BUFFER_BYTES : 0), bytes)) {
+      throw new ApiException(
+          ErrorCode.TOO_LARGE,
+          "the request needs more memory than this node has for all requests; split it, or restart"
+              + " the nodes with a larger heap");
     }
-    usedBytes += bytes;
-    return true;
+    return keep(bytes, !isClosed && budget.tryReserve(bytes));
+  }
+
+  /**
+   * Reserves memory for the response, until the request ends. Returns false if others hold too
+   * much. An idle node has room for any response, or a large message would block its topic.
+   */
+  public synchronized boolean reserve(long bytes) {
+    return keep(bytes, !isClosed && (budget.tryReserve(bytes) || budget.tryReserveAlone(bytes)));
+  }
+
+  private boolean keep(long bytes, boolean isReserved) {
+    usedBytes += isReserved ? bytes : 0;
+    return isReserved;
   }
 
   /** Releases memory early. */
@@ -48,13 +70,13 @@ public final class Transfer {
     hold(0);
   }
 
-  /** Like {@link #reserve}, but closes slow connections if that is needed. */
+  /** Like {@link #reserveForRequest}, but closes slow connections if that is needed. */
   boolean reserveAtCostOfSlowClients(long bytes) {
-    if (reserve(bytes)) {
+    if (reserveForRequest(bytes)) {
       return true;
     }
     budget.closeSlowest();
-    return reserve(bytes);
+    return reserveForRequest(bytes);
   }
 
   /** Replaces all reservations with memory that is in use already. */

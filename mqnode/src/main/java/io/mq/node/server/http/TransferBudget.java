@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class TransferBudget {
 
   private static final double LOW_MEMORY = 0.75;
+  private static final int IDLE_PARTS = 8;
 
   private final long maxBytes;
   private final AtomicLong usedBytes = new AtomicLong();
@@ -41,13 +42,24 @@ public final class TransferBudget {
   boolean tryReserve(long bytes) {
     while (true) {
       long used = usedBytes.get();
-      if (bytes > 0 && used + 2 * bytes > maxBytes) {
+      if (!fits(used, bytes)) {
         return false;
       }
       if (usedBytes.compareAndSet(used, used + bytes)) {
         return true;
       }
     }
+  }
+
+  /** Returns true if {@link #tryReserve} succeeds while so much is in use. */
+  boolean fits(long used, long bytes) {
+    return bytes == 0 || used + 2 * bytes <= maxBytes;
+  }
+
+  /** Reserves any amount, even beyond the budget, but only while little else is in use. */
+  boolean tryReserveAlone(long bytes) {
+    long idle = maxBytes / IDLE_PARTS;
+    return usedBytes.getAndUpdate(used -> used <= idle ? used + bytes : used) <= idle;
   }
 
   /** Counts memory that is in use already, or releases some if negative. */

@@ -83,7 +83,7 @@ record QueryProtocol() implements Protocol {
       throw tooLarge("the request has more than " + Parameters.MAX_VALUES + " parameters");
     }
     long bytes = (long) FIELDS_PER_STEP * MAX_DEPTH * JsonLimits.VALUE_BYTES;
-    if (count % FIELDS_PER_STEP == 0 && !transfer.reserve(bytes)) {
+    if (count % FIELDS_PER_STEP == 0 && !transfer.reserveForRequest(bytes)) {
       throw new ApiException(ErrorCode.BUSY, "no memory for more request bodies; try again");
     }
   }

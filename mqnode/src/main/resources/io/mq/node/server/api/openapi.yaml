@@ -33,6 +33,16 @@ x-shared:
       in: header
       description: With true, a take passes over messages that are not UTF-8, which stay in the topic.
       schema: {type: boolean}
+    - &mqForward
+      name: Mq-Forward
+      in: header
+      description: With true, a follower forwards the request to the leader instead of redirecting it.
+      schema: {type: boolean}
+    - &mqShowEntry
+      name: Mq-Show-Entry
+      in: header
+      description: With true, a response that puts or delivers messages names its log entry in Mq-Entry.
+      schema: {type: boolean}
     - &topic
       name: topic
       in: path
@@ -144,7 +154,7 @@ paths:
       summary: Create a topic
       description: On a node with users, needs the right manage on the topic.
       tags: [rrmq]
-      parameters: [*mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true
@@ -172,7 +182,7 @@ paths:
       summary: Put a message
       description: On a node with users, needs the right produce on the topic.
       tags: [rrmq]
-      parameters: [*mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true
@@ -193,7 +203,7 @@ paths:
       summary: Remove and return a message
       description: On a node with users, needs the right consume on the topic.
       tags: [rrmq]
-      parameters: [*mqSession, *mqSequence, *mqConfirmed, *topic]
+      parameters: [*mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry, *topic]
       responses:
         "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/RrmqMessage"}}}}
         "404": {description: "TOPIC_UNKNOWN, QUEUE_EMPTY", headers: {Mq-Error: *mqError}, content: *outcome}
@@ -219,6 +229,7 @@ paths:
       summary: Open a session, in which retries take effect once
       description: On a node with users, needs any user.
       tags: [v1]
+      parameters: [*mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: false
@@ -242,6 +253,11 @@ paths:
           required: true
           description: Its id.
           schema: {type: integer, format: int64, minimum: 1}
+        - *mqSession
+        - *mqSequence
+        - *mqConfirmed
+        - *mqForward
+        - *mqShowEntry
       responses:
         "204": {description: Success., content: {}}
         <<: *atLeader
@@ -277,7 +293,7 @@ paths:
       summary: Create a topic
       description: On a node with users, needs the right manage on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: false
@@ -296,10 +312,10 @@ paths:
         <<: *atLeader
     patch:
       operationId: changeTopic
-      summary: Change some settings of a topic
+      summary: Change some settings of a topic; null restores a default
       description: On a node with users, needs the right manage on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true
@@ -319,7 +335,7 @@ paths:
       summary: Delete a topic and its messages
       description: On a node with users, needs the right manage on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       responses:
         "204": {description: Success., content: {}}
         "404": *topicUnknown
@@ -333,7 +349,7 @@ paths:
       summary: Stream leased messages
       description: On a node with users, needs the right consume on the topic.
       tags: [v1]
-      parameters: [*topic, *max, *leaseMillis]
+      parameters: [*topic, *mqForward, *mqShowEntry, *max, *leaseMillis]
       responses:
         "200":
           description: Success.
@@ -370,14 +386,14 @@ paths:
       summary: Put messages, all or none
       description: On a node with users, needs the right produce on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true
         content:
           application/json: {schema: {$ref: "#/components/schemas/Put"}}
           application/octet-stream: {schema: {type: string, format: binary}}
-          text/plain: {schema: {type: string, description: One message.}}
+          text/plain: {schema: {type: string, description: "One message, unless it is the JSON of a put, which is refused."}}
       responses:
         "201": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/Appended"}}}}
         "404": *topicUnknown
@@ -393,7 +409,7 @@ paths:
       summary: Remove all messages
       description: On a node with users, needs the right manage on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       responses:
         "200": {description: Success., content: {application/json: {schema: {$ref: "#/components/schemas/Count"}}}}
         "404": *topicUnknown
@@ -407,7 +423,7 @@ paths:
       summary: Remove and return the first messages
       description: On a node with users, needs the right consume on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqOnlyText, *max, *waitMillis]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry, *mqOnlyText, *max, *waitMillis]
       responses:
         "200":
           description: Success.
@@ -431,6 +447,8 @@ paths:
         - *mqSession
         - *mqSequence
         - *mqConfirmed
+        - *mqForward
+        - *mqShowEntry
         - *max
         - *leaseMillis
         - *waitMillis
@@ -460,7 +478,7 @@ paths:
       summary: Remove leased messages
       description: On a node with users, needs the right consume on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true
@@ -478,7 +496,7 @@ paths:
       summary: End leases, so that the messages are ready again
       description: On a node with users, needs the right consume on the topic.
       tags: [v1]
-      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed]
+      parameters: [*topic, *mqSession, *mqSequence, *mqConfirmed, *mqForward, *mqShowEntry]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true
@@ -501,6 +519,8 @@ paths:
         - *mqSession
         - *mqSequence
         - *mqConfirmed
+        - *mqForward
+        - *mqShowEntry
         - name: leaseMillis
           in: query
           required: true
@@ -532,6 +552,8 @@ paths:
         - *mqSession
         - *mqSequence
         - *mqConfirmed
+        - *mqForward
+        - *mqShowEntry
         - name: max
           in: query
           description: By default, the maximum.
@@ -553,7 +575,7 @@ paths:
       summary: Run independent operations, each with its own outcome
       description: On a node with users, needs any user.
       tags: [v1]
-      parameters: [*mqOnlyText]
+      parameters: [*mqForward, *mqShowEntry, *mqOnlyText]
       requestBody:
         description: At most ${maxBodyBytes} bytes.
         required: true
@@ -750,7 +772,9 @@ components:
       properties:
         success: {type: boolean, description: "False in errors, whose code is in the header Mq-Error."}
         message: {type: string, description: The oldest message that is text.}
-        messageBase64: {type: string, description: "In place of message, for a binary message that was put before cluster format 14."}
+        messageBase64:
+          type: string
+          description: In place of message, for a binary message of release 0.11.0 or earlier, until all nodes run 0.13.0.
       required: [success]
     RrmqOutcome:
       type: object

@@ -49,6 +49,9 @@ public final class FakeReplica implements PlainReplicaPort {
   /** The commands received, in order. */
   public final List<Command> commands = new ArrayList<>();
 
+  /** How long the commands that may wait for messages were allowed to, in milliseconds. */
+  public final List<Long> waits = new ArrayList<>();
+
   /** The membership changes received, in order. */
   public final List<MemberChange> memberChanges = new ArrayList<>();
 
@@ -111,6 +114,13 @@ public final class FakeReplica implements PlainReplicaPort {
     return hasRoom
         ? execute(command)
         : CompletableFuture.completedFuture(new Answer.Failed(ErrorCode.BUSY, Optional.empty()));
+  }
+
+  @Override
+  public synchronized CompletableFuture<Answer> execute(
+      Command command, AnswerMemory memory, long waitMillis) {
+    waits.add(waitMillis);
+    return execute(command, memory);
   }
 
   @Override

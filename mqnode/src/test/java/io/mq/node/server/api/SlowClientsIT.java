@@ -91,6 +91,16 @@ final class SlowClientsIT {
     assertEquals("200 {\"success\":true,\"message\":\"" + "\\u0000".repeat(MIB) + "\"}", answer);
   }
 
+  @Test
+  void a_message_that_needs_most_of_the_memory_is_delivered_by_an_idle_node() throws Exception {
+    node = new ApiFixture(FOUR_REQUESTS, 2 * MIB);
+    String large = "m".repeat(MIB + 1);
+    node.replica.execute(new Command.CreateTopic("large")).join();
+    node.replica.execute(Command.Put.of("large", List.of(Body.of(large)))).join();
+
+    assertEquals(200, node.http.call("GET", "/message/large", null).statusCode());
+  }
+
   private void beginUpload() throws IOException {
     send("PUT /topic HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1000000\r\n\r\n{");
   }

@@ -224,7 +224,8 @@ final class ParsersIT {
     start(1 << 20);
 
     assertRefused(
-        503, "no memory", json("POST", PUT, "{'messages':[" + many(20_000, ",", _ -> "{}") + "]}"));
+        413, "heap", json("POST", PUT, "{'messages':[" + many(20_000, ",", _ -> "{}") + "]}"));
+    assertRefused(400, "heap", form("TagQueue&" + many(1_999, "&", i -> i + ".a.a")));
   }
 
   @Test
