@@ -8,6 +8,7 @@ import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.Root;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.cli.base.UserWords;
 import io.mq.ctl.cli.chaos.ChaosCommand;
 import io.mq.ctl.cli.chaos.MaelstromCommand;
 import io.mq.ctl.cli.chaos.SessionCommand;
@@ -394,6 +395,7 @@ public final class CommandTree implements Commands {
 
   /** Checks what the annotations of a command cannot say. */
   private static void checkArguments(ParseResult parsed) {
+    UserWords.check(parsed);
     List<CommandLine> path = parsed.asCommandLineList();
     if (path.stream().noneMatch(CommandLine::isUsageHelpRequested)
         && path.getLast().getCommand() instanceof PutCommand put) {

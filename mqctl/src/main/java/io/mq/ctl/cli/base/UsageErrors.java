@@ -32,13 +32,11 @@ final class UsageErrors {
   }
 
   private static String unmatched(CommandSpec command, List<String> words) {
-    String word = words.getFirst();
+    String word = UserWords.whole(command, words.getFirst());
     if (word.startsWith("-") && word.length() > 1) {
       boolean hasBegunCommand =
           command.positionalParameters().stream()
-              .anyMatch(it ->
-                  String.join(" ", it.description()).contains("after --")
-                      && !it.originalStringValues().isEmpty());
+              .anyMatch(it -> UserWords.isProgram(it) && !it.originalStringValues().isEmpty());
       List<String> options =
           command.options().stream()
               .filter(option -> !option.hidden())
@@ -54,6 +52,9 @@ final class UsageErrors {
           + (hasBegunCommand
                   && !command.commandLine().getParseResult().originalArgs().contains("--")
               ? " If it belongs to your command, put -- before that."
+              : "")
+          + (UserWords.takesMessages(command) && !word.startsWith("--")
+              ? " If it is a message, put -- before it."
               : "");
     }
     if (!command.subcommands().isEmpty()) {

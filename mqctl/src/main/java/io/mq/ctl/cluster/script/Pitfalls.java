@@ -1,9 +1,11 @@
 package io.mq.ctl.cluster.script;
 
 import io.mq.ctl.cluster.script.Words.Word;
+import io.mq.shared.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -24,12 +26,19 @@ public final class Pitfalls {
   /** The two ways in which a shell gets an apostrophe between single quotes. */
   private static final Pattern APOSTROPHE = Pattern.compile("'(\\\\'|\"'\")'");
 
+  /** A word such as {@code #1}, unlike {@code #} or {@code ##} with a space behind it. */
+  private static final Pattern TAG = Pattern.compile("#++\\S++");
+
+  /** The arguments of these commands are the user's messages and names. */
+  private static final List<String> WITH_TEXTS = List.of("put", "topic", "user");
+
   private Pitfalls() {}
 
   /**
    * Returns a warning for each that leaves the words as they were written.
    *
-   * @throws ScriptException if the line would corrupt JSON, or has the quotes of a word processor
+   * @throws ScriptException if the line would corrupt JSON, lose a word to a comment, or has the
+   *     quotes of a word processor
    */
   static List<String> of(String line) {
     if (breaksJson(line)) {
@@ -37,6 +46,7 @@ public final class Pitfalls {
           "this JSON would lose its quotes or be split at its spaces, so nothing was done; "
               + jsonAdvice(line));
     }
+    requireNoLostWord(line);
     List<String> warnings = new ArrayList<>();
     operator(line)
         .ifPresent(word ->
@@ -56,6 +66,19 @@ public final class Pitfalls {
           "a carriage return within a line counts as a space; end all lines in the same way.");
     }
     return warnings;
+  }
+
+  private static void requireNoLostWord(String line) {
+    Words.Scan scan = Words.scan(line);
+    Matcher tag = TAG.matcher(line).region(scan.comment(), line.length());
+    boolean hasTexts =
+        WITH_TEXTS.contains(Keywords.commandName(scan.words())) || !wordsOfPut(line).isEmpty();
+    if (hasTexts && tag.lookingAt()) {
+      throw new ScriptException(
+          JsonObject.describe(tag.group())
+              + " would begin a comment, so nothing was done; put single quotes around it if it is"
+              + " text, or a space behind the # if it is a comment.");
+    }
   }
 
   /** Returns true if a line has JSON that would lose its quotes, or be put in pieces. */

@@ -41,6 +41,7 @@ class InterpreterTest {
     ran.add(String.join(",", words));
     switch (words.getFirst()) {
       case "print" -> out.println(String.join(" ", words.subList(1, words.size())));
+      case "put" -> {}
       case "remark" -> err.println("a remark");
       case "fail" -> {
         err.println("it failed");
@@ -92,6 +93,21 @@ class InterpreterTest {
     run("# a story", "", "  # more", "print a # the rest is a comment", "print a#b");
 
     assertEquals(List.of("print,a", "print,a#b"), ran);
+  }
+
+  @Test
+  void a_message_or_name_that_would_be_taken_for_a_comment_is_refused() {
+    for (String line : List.of("put t order #1", "repeat 2 put t a #b c", "topic create a #b")) {
+      assertTrue(complaint(line).contains("would begin a comment"), line);
+    }
+    assertEquals(List.of(), ran);
+  }
+
+  @Test
+  void a_put_may_end_in_a_comment_and_have_a_quoted_number_sign() throws IOException {
+    run("put t a # the first", "put t b ## the second", "put t '#1' c#2 #", "#put t #3", "print #4");
+
+    assertEquals(List.of("put,t,a", "put,t,b", "put,t,#1,c#2", "print"), ran);
   }
 
   @Test
