@@ -112,7 +112,7 @@ public final class Clusters {
       Optional<ClusterState> existing = Host.load(folder);
       check(name, existing, file, backup);
       if (existing.isEmpty()) {
-        requireNoLeftovers(folder);
+        checkNew(folder, file, backup);
         setOwner.run();
         // Fails before anything is written if the program is missing.
         NodeProgram.find(environment, file.flatMap(ClusterFile::program));
@@ -124,8 +124,7 @@ public final class Clusters {
         }
         ClusterState state =
             completed(new NewCluster(home).create(name, settings), settings, folder);
-        NodeProcesses.requireOwnSharedPort(state);
-        DataFolder.requireUnused(state, home.folders());
+        checkNew(state);
         ClusterUsers.prepare(folder, state);
         file.ifPresent(folder::writeInitial);
         backup.filter(it -> !Files.isDirectory(it)).ifPresent(folder::keepBackup);
@@ -142,9 +141,29 @@ public final class Clusters {
       folder.dropBackup();
       OldData.deleteKeptFiles(cluster, progress);
       file.ifPresent(settings ->
-          DeclaredTopics.apply(cluster, settings.description().get(Fields.TOPICS), timeoutMillis));
+          DeclaredTopics.apply(cluster, settings, existing.isEmpty(), timeoutMillis, progress));
       return cluster;
     }
+  }
+
+  /** Checks the arguments for a new cluster, in a dry run as in a real one. */
+  private static void checkNew(
+      ClusterFolder folder, Optional<ClusterFile> file, Optional<Path> backup) {
+    requireNoLeftovers(folder);
+    // A backup or the log of a node may bring the topics that the settings name.
+    file.filter(settings -> backup.isEmpty() && hasNoLogs(settings))
+        .ifPresent(DeclaredTopics::checkNew);
+  }
+
+  /** Checks the layout of a new cluster, in a dry run as in a real one. */
+  private void checkNew(ClusterState state) {
+    NodeProcesses.requireOwnSharedPort(state);
+    DataFolder.requireUnused(state, home.folders());
+  }
+
+  /** Refuses the topics that {@link #up} would refuse, if the cluster has a leader to ask. */
+  public void checkTopics(ClusterFolder folder, ClusterFile file) {
+    DeclaredTopics.check(open(folder), file);
   }
 
   private static void start(
@@ -198,7 +217,8 @@ public final class Clusters {
     ClusterState state =
         existing.orElseGet(() -> completed(NewCluster.draft(name, settings), settings, folder));
     if (existing.isEmpty()) {
-      DataFolder.requireUnused(state, home.folders());
+      checkNew(folder, file, backup);
+      checkNew(state);
     }
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
     state.program().map(ProgramState::program).ifPresent(Needs::requireModules);
@@ -273,8 +293,11 @@ public final class Clusters {
   }
 
   private static boolean canRestore(ClusterFile file) {
-    return file.program().isEmpty()
-        && file.nodes().stream().allMatch(node -> node.initial().isEmpty());
+    return file.program().isEmpty() && hasNoLogs(file);
+  }
+
+  private static boolean hasNoLogs(ClusterFile file) {
+    return file.nodes().stream().allMatch(node -> node.initial().isEmpty());
   }
 
   private static void requireNoLeftovers(ClusterFolder folder) {

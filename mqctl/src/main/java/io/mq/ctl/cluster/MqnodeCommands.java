@@ -96,7 +96,7 @@ public final class MqnodeCommands {
   }
 
   /** An offline backup records this, which the data directories do not know. */
-  private static boolean isOpen(ClusterState state) {
+  static boolean isOpen(ClusterState state) {
     return state.setup().users().isEmpty()
         && state.setup().sqsCredentials().isEmpty()
         && !state.setup().environment().containsKey(NodeSetup.SQS_VARIABLE)

@@ -13,8 +13,11 @@ import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.InitialState;
 import io.mq.shared.config.NodeTiming;
+import io.mq.shared.config.OpenAccess;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -87,7 +90,8 @@ public record UpPlan(
           nodes.stream()
               .filter(node -> node.condition().isToBeStarted())
               .flatMap(node -> portInUse(state.node(node.id())).stream())
-              .findFirst();
+              .findFirst()
+              .or(() -> settings.isPresent() ? openToAll() : Optional.empty());
       boolean needsSidecar =
           state.program().filter(other -> !SidecarProcess.isRunning(other)).isPresent();
       return new UpPlan(state.name(), settings.isPresent(), needsSidecar, nodes, trouble);
@@ -168,6 +172,27 @@ public record UpPlan(
       }
       variables.putAll(program.environment(state, node));
       return variables;
+    }
+
+    /** An mqnode refuses to start if other machines could use it without credentials. */
+    private Optional<ClusterException> openToAll() {
+      boolean isGuarded =
+          !state.kind().isMqnode()
+              || state.isSandboxed()
+              || !MqnodeCommands.isOpen(state)
+              || OpenAccess.isAllowed(toolEnvironment.get(OpenAccess.VARIABLE));
+      return state.nodes().stream()
+          .filter(node -> !isGuarded && isReachableFromOutside(node.ip()))
+          .findFirst()
+          .map(node ->
+              ClusterException.failed(
+                  "%s would be open to all at %s; add --users, or set %s=true to allow that."
+                      .formatted(node.id(), node.ip(), OpenAccess.VARIABLE)));
+    }
+
+    private static boolean isReachableFromOutside(String ip) {
+      InetAddress address = new InetSocketAddress(ip, 0).getAddress();
+      return address != null && !address.isLoopbackAddress();
     }
 
     private Optional<ClusterException> portInUse(NodeRecord node) {

@@ -13,15 +13,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A word that only resembles options is refused by its name, and never ends in the help. */
 class WordsOfUserTest extends CommandLineFixture {
 
-  private static final String SHORT_FLAGS = "hqvy";
+  private static final List<String> SHORT_FLAGS = List.of("-h", "-q", "-v", "-y");
 
   @ParameterizedTest
   @CsvSource({"put t", "put t first", "topic create a", "user add a", "exec n1 ls", "cluster use"})
   void a_word_that_begins_like_flags_is_refused(String command) {
     Random random = new Random(command.hashCode());
     List<String> words = new ArrayList<>(List.of("-hello", "-h is help", "-very", "-qh"));
-    for (char flag : SHORT_FLAGS.toCharArray()) {
-      words.add("-" + flag + (char) ('a' + random.nextInt(5)) + random.nextInt(100));
+    for (String flag : SHORT_FLAGS) {
+      words.add(flag + (char) ('a' + random.nextInt(5)) + random.nextInt(100));
     }
 
     for (String word : words) {
@@ -47,7 +47,8 @@ class WordsOfUserTest extends CommandLineFixture {
 
   @Test
   void help_and_joined_options_still_work() {
-    for (String line : List.of("put -h", "topic create a --help", "exec n1 -h", "version -qojson")) {
+    for (String line :
+        List.of("put -h", "topic create a --help", "exec n1 -h", "version -qojson")) {
       assertEquals(0, mqctl(line.split(" ")), line + ": " + err);
     }
   }

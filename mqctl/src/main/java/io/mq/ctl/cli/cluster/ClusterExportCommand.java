@@ -2,10 +2,13 @@ package io.mq.ctl.cli.cluster;
 
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.state.AppliedTopics;
 import io.mq.ctl.cluster.state.ClusterExport;
 import io.mq.ctl.cluster.state.ClusterState;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -36,12 +39,14 @@ final class ClusterExportCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() {
-    ClusterState state = cluster().currentState();
+    Cluster cluster = cluster();
+    ClusterState state = cluster.currentState();
     String text =
         switch (format) {
           case YAML -> {
             Host.of(state).require(Ability.LOCAL_FILES, "export the settings");
-            yield ClusterExport.yaml(state);
+            yield ClusterExport.yaml(
+                state, new AppliedTopics(cluster.folder()).read().orElse(Map.of()));
           }
           case RRMQ -> ClusterExport.rrmq(state);
         };

@@ -30,6 +30,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.kube.Pods;
+import io.mq.ctl.cluster.state.AppliedTopics;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.HelmRelease;
@@ -143,6 +144,11 @@ final class ClusterUpCommand extends BaseCommand {
     Optional<HelmRelease> release = kube.release(folder(cluster));
     boolean hasTopics =
         settings.filter(it -> !it.description().get(Fields.TOPICS).isEmpty()).isPresent();
+    if (!hasTopics && files.source().isPresent() && hadTopics(cluster)) {
+      // Unlike -n, a file without topics says that it has none.
+      settings = settings.map(file -> file.with(Fields.TOPICS, Map.of()));
+      hasTopics = true;
+    }
     if (noWait && (release.isPresent() || backup != null || hasTopics)) {
       throw ClusterException.usage(
           "--from, --kube and the topics of a cluster file need a leader; leave out --no-wait.");
@@ -184,6 +190,10 @@ final class ClusterUpCommand extends BaseCommand {
       context().scriptCluster().ifPresent(ScriptCluster::offer);
     }
     return ExitCode.OK;
+  }
+
+  private boolean hadTopics(String cluster) {
+    return !new AppliedTopics(folder(cluster)).read().orElse(Map.of()).isEmpty();
   }
 
   /** Returns true if anyone could read messages that may have needed credentials before. */
@@ -276,6 +286,7 @@ final class ClusterUpCommand extends BaseCommand {
                   + " credentials, add --users.")
               .formatted(cluster, NodeSetup.SQS_VARIABLE));
     }
+    settings.ifPresent(file -> context().clusters().checkTopics(folder, file));
   }
 
   /** A node reads its key for SQS only when it starts. The key of a cluster file comes first. */

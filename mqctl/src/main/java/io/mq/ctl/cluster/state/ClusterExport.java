@@ -15,8 +15,8 @@ public final class ClusterExport {
 
   private ClusterExport() {}
 
-  /** Returns a cluster file that creates the same nodes at the same ports. */
-  public static String yaml(ClusterState state) {
+  /** Returns a cluster file that creates the same nodes at the same ports, and these topics. */
+  public static String yaml(ClusterState state, Map<String, Map<String, Object>> topics) {
     StringBuilder text = new StringBuilder();
     text.append("# Cluster ").append(state.name()).append(". To create it again at the same ports");
     text.append(
@@ -30,7 +30,7 @@ public final class ClusterExport {
     if (state.nodeIds().getLast().number() > state.nodes().size()) {
       text.append("# New clusters number their nodes from n1.\n");
     }
-    return text.append(file(state).toYaml()).toString();
+    return text.append(file(state).with(Fields.TOPICS, topics).toYaml()).toString();
   }
 
   /** Returns the settings of an existing cluster. */

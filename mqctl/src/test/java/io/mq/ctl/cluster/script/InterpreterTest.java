@@ -105,7 +105,12 @@ class InterpreterTest {
 
   @Test
   void a_put_may_end_in_a_comment_and_have_a_quoted_number_sign() throws IOException {
-    run("put t a # the first", "put t b ## the second", "put t '#1' c#2 #", "#put t #3", "print #4");
+    run(
+        "put t a # the first",
+        "put t b ## the second",
+        "put t '#1' c#2 #",
+        "#put t #3",
+        "print #4");
 
     assertEquals(List.of("put,t,a", "put,t,b", "put,t,#1,c#2", "print"), ran);
   }

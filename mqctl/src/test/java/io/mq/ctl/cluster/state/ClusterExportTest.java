@@ -54,7 +54,7 @@ class ClusterExportTest {
             "jvm_options: [-XX:+UseSerialGC]",
             "data: /disk");
 
-    String yaml = ClusterExport.yaml(state);
+    String yaml = ClusterExport.yaml(state, Map.of());
 
     StateHome home = StateHome.from(Map.of("XDG_STATE_HOME", temporary.toString()));
     ClusterState again = new NewCluster(home).create("demo", read(yaml));
@@ -70,7 +70,7 @@ class ClusterExportTest {
     ClusterState state =
         make("nodes: 2", "command: node {index}", "ip_prefix: \"http://\"", "peers_dial: both");
 
-    String yaml = ClusterExport.yaml(state);
+    String yaml = ClusterExport.yaml(state, Map.of());
 
     assertEquals(state.program().orElseThrow().program(), read(yaml).program().orElseThrow());
     String proxy = Integer.toString(state.program().orElseThrow().proxies().getFirst().port());
@@ -90,7 +90,7 @@ class ClusterExportTest {
                     NodeRecord.joining(
                         new NodeId(4), "127.0.0.1", 4004, 5004, NodeOverrides.NONE)));
 
-    String yaml = ClusterExport.yaml(state);
+    String yaml = ClusterExport.yaml(state, Map.of());
 
     assertEquals(3, read(yaml).nodes().size());
     assertEquals(4004, read(yaml).nodes().getLast().port().orElseThrow());
@@ -118,7 +118,7 @@ class ClusterExportTest {
   void exports_no_secrets() throws Exception {
     ClusterState state = make("nodes: 3");
 
-    for (String text : List.of(ClusterExport.yaml(state), ClusterExport.rrmq(state))) {
+    for (String text : List.of(ClusterExport.yaml(state, Map.of()), ClusterExport.rrmq(state))) {
       for (String secret : List.of(state.secret(), state.adminToken(), state.clusterId())) {
         assertFalse(text.contains(secret), text);
       }

@@ -107,7 +107,7 @@ class SavedDescriptionTest {
     assertEquals(file.program(), state.program().map(ProgramState::program));
     assertEquals(
         file.description().with(Fields.NAME, "demo").without(Fields.SQS_CREDENTIALS::equals),
-        read(ClusterExport.yaml(state)).description());
+        read(ClusterExport.yaml(state, Map.of())).description());
     assertFalse(state.description().toString().contains("hidden"));
   }
 

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 
 /**
  * Refuses a put whose body has the JSON of this API, but is labelled as text or not at all, as
- * JavaScript's {@code fetch} and Python's {@code requests} send it. Its sender may mean the messages
- * in it, or all of it as one. Other JSON, such as a chat's {@code {"messages":[{"role":"user"}]}},
- * is an ordinary message. Stateless.
+ * JavaScript's {@code fetch} and Python's {@code requests} send it. Its sender may mean the
+ * messages in it, or all of it as one. Other JSON, such as a chat's {@code
+ * {"messages":[{"role":"user"}]}}, is an ordinary message. Stateless.
  */
 final class UnlabelledPut {
 

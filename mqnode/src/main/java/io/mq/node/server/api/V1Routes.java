@@ -59,7 +59,8 @@ record V1Routes(
     List<Route> routes = new ArrayList<>(sessionAndTopicRoutes());
     routes.addAll(messageRoutes());
     BatchRoute batch = new BatchRoute(replica, subscriptions, routes);
-    routes.add(change(POST, Batches.PATH, ANY_USER, NOTHING.andBody().andOnlyText(), HOT, batch::handle));
+    routes.add(
+        change(POST, Batches.PATH, ANY_USER, NOTHING.andBody().andOnlyText(), HOT, batch::handle));
     return routes;
   }
 

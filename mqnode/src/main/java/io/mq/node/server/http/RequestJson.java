@@ -22,7 +22,8 @@ public final class RequestJson {
   public static JsonObject parse(HttpRequest request, int maxValues)
       throws ApiException, JsonException {
     try {
-      return Json.parse(request.body(), new JsonLimits(maxValues, request.memory()::reserveForRequest));
+      return Json.parse(
+          request.body(), new JsonLimits(maxValues, request.memory()::reserveForRequest));
     } catch (JsonException e) {
       if (e.kind() == JsonException.Kind.INVALID) {
         requireNoCompression(request);

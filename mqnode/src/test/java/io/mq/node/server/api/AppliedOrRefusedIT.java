@@ -162,7 +162,9 @@ final class AppliedOrRefusedIT {
     }
   }
 
-  /** A stream reads its numbers only if its topic exists, and closing needs no session's headers. */
+  /**
+   * A stream reads its numbers only if its topic exists, and closing needs no session's headers.
+   */
   private static boolean isRead(Case each) {
     return switch (each.call().route().name()) {
       case "subscribe" -> each.part().place() == HEADER;
@@ -178,7 +180,9 @@ final class AppliedOrRefusedIT {
       Part plain = part.named(part.name().replace("Mq-", ""));
       List<Part> moved = new ArrayList<>(List.of(plain.in(QUERY, List.of())));
       moved.add(part.named("Mq-" + plain.name()).in(HEADER, List.of()));
-      Stream.concat(Stream.of(List.<String>of()), each.call().parts().keySet().stream().map(Part::parents))
+      Stream.concat(
+              Stream.of(List.<String>of()),
+              each.call().parts().keySet().stream().map(Part::parents))
           .distinct()
           .forEach(parents -> moved.add(plain.in(BODY, parents)));
       for (Part other : moved) {
@@ -292,15 +296,17 @@ final class AppliedOrRefusedIT {
   private static Outcome send(Call call, String type) throws Exception {
     resetTopics();
     List<String> query = new ArrayList<>();
-    List<String> headers = new ArrayList<>(type.isEmpty() ? List.of() : List.of("Content-Type", type));
+    List<String> headers =
+        new ArrayList<>(type.isEmpty() ? List.of() : List.of("Content-Type", type));
     Map<String, Object> body = new LinkedHashMap<>();
-    call.parts().forEach((part, value) -> {
-      switch (part.place()) {
-        case QUERY -> query.add(part.name() + "=" + value.toString().replaceAll("[^\\w-]", ""));
-        case HEADER -> headers.addAll(List.of(part.name(), value.toString()));
-        case BODY -> objectIn(body, part.parents()).put(part.name(), value);
-      }
-    });
+    call.parts()
+        .forEach((part, value) -> {
+          switch (part.place()) {
+            case QUERY -> query.add(part.name() + "=" + value.toString().replaceAll("[^\\w-]", ""));
+            case HEADER -> headers.addAll(List.of(part.name(), value.toString()));
+            case BODY -> objectIn(body, part.parents()).put(part.name(), value);
+          }
+        });
     String topic =
         switch (call.route().name()) {
           case "createTopic", "subscribe" -> "missing"; // A stream would never end.

@@ -102,7 +102,8 @@ record DescribedChange(
       }
       parts.remove(op);
       return schemas.object("Operation").object("properties").object("op").texts("enum").stream()
-          .map(kind -> new DescribedChange(name + " " + kind, method, path, Map.of(op, kind), parts))
+          .map(
+              kind -> new DescribedChange(name + " " + kind, method, path, Map.of(op, kind), parts))
           .toList();
     }
 
