@@ -1,6 +1,5 @@
 package io.mq.ctl.e2e;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -158,7 +157,8 @@ class AwkwardTextIT {
   }
 
   @Test
-  void a_message_that_is_no_text_reaches_a_file_unchanged_or_stays_in_its_topic() throws Exception {
+  void a_message_that_is_no_text_stays_in_its_topic_if_the_output_takes_only_text()
+      throws Exception {
     mqctl.run("topic create binary").done();
     try (Http http = new Http(5_000, 1)) {
       HttpRequest put =
@@ -166,13 +166,16 @@ class AwkwardTextIT {
               "POST", "/v1/topics/binary/messages", "{\"messagesBase64\":[\"/wA=\",\"/wA=\"]}");
       assertEquals(201, http.send(mqctl.clientUrls("default").getFirst(), put, 30_000).status());
     }
-    Path file = mqctl.state().resolve("binary");
 
-    assertEquals(1, mqctl.run("get binary -o json").status());
-    assertEquals(0, shell("\"$0\" get binary > " + file));
-    mqctl.run("", "consume", "binary", "-n", "1", "--exec", "cat >> " + file).done();
+    // The tool captures the output here, as a script does.
+    for (String command :
+        List.of("get binary", "get binary -o json", "peek binary", "consume binary --exec cat")) {
+      Ended refused = mqctl.run(command);
+      assertTrue(refused.err().contains("UTF-8"), refused.toString());
+      assertEquals(1, refused.status(), command);
+    }
 
-    assertArrayEquals(new byte[] {-1, 0, '\n', -1, 0}, Files.readAllBytes(file));
+    assertEquals(2, Json.parse(mqctl.run("topic show binary -o json").done()).number("ready"));
   }
 
   private static int shell(String command) throws Exception {

@@ -6,8 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.e2e.Tool.Ended;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -20,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsumeIT {
 
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
+
+  private static final String UNTIL_GO = "until [ -e go ]; do sleep 0.1; done";
 
   private Tool mqctl;
 
@@ -41,7 +47,11 @@ class ConsumeIT {
 
   private String printed(Process process) throws Exception {
     assertTrue(process.waitFor(100, TimeUnit.SECONDS), "mqctl does not exit");
-    return Files.readString(mqctl.state().resolve("begun-stdout"));
+    return begun("stdout");
+  }
+
+  private String begun(String stream) throws IOException {
+    return Files.readString(mqctl.state().resolve("begun-" + stream));
   }
 
   private static String lines(int count) {
@@ -80,51 +90,53 @@ class ConsumeIT {
   }
 
   @Test
-  void given_a_reader_that_dies_then_what_it_has_not_read_stays() throws Exception {
-    mqctl.run(lines(300), "put", "t", "-").done();
+  void given_a_tcp_socket_as_stdout_then_get_refuses_to_guess_what_was_read() throws Exception {
+    mqctl.run("put t hello").done();
+    try (ServerSocket deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String get = "bash -c 'mqctl get t > /dev/tcp/127.0.0.1/" + deaf.getLocalPort() + "'";
 
-    // The shell's read takes no byte beyond its line. The last reader takes a part of a document.
-    Ended pipes =
-        mqctl.shell(
-            folder,
-            """
-            mqctl consume t | { for i in 1 2 3 4; do read line; echo $line; done; sleep 0.2; }
-            mqctl get t -n 200 | { read line; echo $line; sleep 0.2; }
-            mqctl get t -n 200 -o json | { dd bs=1 count=20 > /dev/null 2>&1; sleep 0.2; }
-            """);
+      Ended refused = mqctl.shell(folder, get);
 
-    assertEquals(lines(5), pipes.out());
-    assertEquals(
-        "mqctl: stdout was closed; the messages that were not read from it stay in the topic.\n"
-            .repeat(3),
-        pipes.err());
-    assertEquals(lines(300), lines(5) + mqctl.shell(folder, "mqctl get t -n 300 | cat").out());
-    assertEquals(1, mqctl.run("get t").status());
+      assertTrue(refused.err().contains("does not tell what its reader has taken"), refused.err());
+      assertEquals(2, refused.status());
+    }
+    assertEquals("hello", mqctl.run("get t").done());
   }
 
   @Test
-  void given_a_socket_as_stdout_then_what_its_reader_has_not_read_stays() throws Exception {
-    mqctl.run(lines(300), "put", "t", "-").done();
-    // The pipes of Node.js and ksh are such sockets.
-    Files.writeString(
-        folder.resolve("reader.py"),
-        """
-        import socket, subprocess, sys
-        ours, theirs = socket.socketpair()
-        child = subprocess.Popen(["mqctl", *sys.argv[2:]], stdout=theirs)
-        theirs.close()
-        print(ours.recv(int(sys.argv[1]), socket.MSG_WAITALL).decode(), end="")
-        ours.recv(1, socket.MSG_PEEK)
-        ours.close()
-        child.wait()
-        """);
+  void given_a_blank_command_then_consume_removes_nothing() {
+    mqctl.run("put t hello").done();
 
-    Ended dying = mqctl.shell(folder, "python3 reader.py 2 consume t");
-    Ended rest = mqctl.shell(folder, "python3 reader.py 9999 get t -n 300");
+    assertEquals(2, mqctl.run("", "consume", "t", "-n", "1", "--exec", "").status());
+    assertEquals(2, mqctl.run("", "consume", "t", "-n", "1", "--exec", " \n").status());
 
-    assertEquals(lines(300), dying.out() + rest.out());
-    assertEquals("", rest.err());
-    assertEquals(1, mqctl.run("get t").status());
+    assertEquals("hello", mqctl.run("get t").done());
+  }
+
+  @Test
+  void given_a_job_that_always_fails_then_those_behind_it_run() {
+    mqctl.run("put t bad good-1 good-2").done();
+
+    Ended consumer = mqctl.run("", "consume", "t", "-n", "2", "--exec", "grep good");
+
+    assertEquals("good-1\ngood-2", consumer.done());
+  }
+
+  @Test
+  void given_an_outage_then_consume_says_so_long_before_its_timeout() throws Exception {
+    Process consumer = mqctl.begin("consume t -n 2 --timeout 1h");
+    mqctl.run("put t before").done();
+    waitFor("the first message").until(() -> begun("stdout").equals("before\n"));
+    waitFor("its removal")
+        .until(() -> mqctl.run("topic show t -o json").out().contains("\"leased\":0"));
+
+    mqctl.run("pause all").done();
+    waitFor("a warning").until(() -> begun("stderr").contains("retrying"));
+    mqctl.run("resume all").done();
+    mqctl.run("put t after --timeout 2m").done();
+
+    assertEquals("before\nafter\n", printed(consumer));
+    assertTrue(begun("stderr").contains("mqctl: the cluster answers again.\n"), begun("stderr"));
   }
 
   @Test
@@ -144,22 +156,38 @@ class ConsumeIT {
   }
 
   @Test
-  void given_a_reader_slower_than_the_lease_then_no_other_gets_its_message() throws Exception {
+  void given_a_reader_that_waits_then_mqctl_says_so_and_extends_the_lease() throws Exception {
     String largerThanThePipe = "x".repeat(200_000);
     mqctl.run(largerThanThePipe, "put", "t", "-").done();
+    String pipeline = "mqctl consume t -n 1 2> said | { " + UNTIL_GO + "; cat; }";
+    FutureTask<Ended> pipe = new FutureTask<>(() -> mqctl.shell(folder, pipeline));
+    Thread.ofPlatform().daemon().start(pipe);
 
-    Ended pipe =
-        mqctl.shell(
-            folder,
-            """
-            mqctl consume t -n 1 --lease 2s | {
-              dd bs=1 count=1 2> /dev/null; mqctl get t --wait 4s >&2; cat
-            }
-            """);
+    try {
+      awaitExtensions(1);
+    } finally {
+      Files.createFile(folder.resolve("go"));
+    }
 
-    assertEquals("mqctl: topic t is empty.\n", pipe.err());
-    assertEquals(largerThanThePipe, pipe.done());
+    assertEquals(largerThanThePipe, pipe.get().done());
+    String said = Files.readString(folder.resolve("said"));
+    assertTrue(said.contains("mqctl: waiting for the reader of stdout"), said);
     assertEquals(1, mqctl.run("get t").status());
+  }
+
+  /** Reads the log, because a short lease would expire whenever the machine is busy. */
+  private void awaitExtensions(int count) {
+    waitFor(count + " extensions since the put")
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> mqctl.run("entries -n 50").out(),
+            log -> {
+              int put = log.lastIndexOf(" put ");
+              return put >= 0
+                  && log.substring(put).lines().filter(it -> it.contains(" extend")).count()
+                      >= count;
+            });
+    assertEquals("mqctl: topic t is empty.\n", mqctl.run("get t").err());
   }
 
   @Test
@@ -195,25 +223,27 @@ class ConsumeIT {
   }
 
   @Test
-  void given_a_command_that_runs_longer_than_its_lease_then_no_other_gets_the_message()
-      throws Exception {
+  void given_a_command_that_runs_long_then_its_lease_is_extended() throws Exception {
     mqctl.run("put t hello").done();
-    Path script = script("touch started", "until [ -e go ]; do sleep 0.1; done", "cat");
-    Process consumer = mqctl.begin("consume t -n 1 --lease 2s --exec " + script);
-    Path started = folder.resolve("started");
-    waitFor("the command runs").until(() -> Files.exists(started));
+    Path script = script(UNTIL_GO, "cat");
+    FutureTask<Ended> consumer =
+        new FutureTask<>(() -> mqctl.run("consume t -n 1 --exec " + script));
+    Thread.ofPlatform().daemon().start(consumer);
 
-    assertEquals(1, mqctl.run("get t --wait 6s").status());
-    Files.createFile(folder.resolve("go"));
+    try {
+      awaitExtensions(2); // The first reports the start of the command.
+    } finally {
+      Files.createFile(folder.resolve("go"));
+    }
 
-    assertEquals("hello", printed(consumer));
+    assertEquals("hello", consumer.get().done());
     assertEquals(1, mqctl.run("get t").status());
   }
 
   @Test
   void given_an_interrupt_then_the_current_command_finishes_and_the_rest_stays() throws Exception {
     mqctl.run(lines(2), "put", "t", "-").done();
-    Path script = script("touch started", "until [ -e go ]; do sleep 0.1; done", "cat");
+    Path script = script("touch started", UNTIL_GO, "cat");
     Process consumer = mqctl.begin("consume t --exec " + script);
     Path started = folder.resolve("started");
     waitFor("the command runs").until(() -> Files.exists(started));

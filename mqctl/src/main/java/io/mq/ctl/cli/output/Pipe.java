@@ -1,87 +1,109 @@
 package io.mq.ctl.cli.output;
 
-import java.io.FileDescriptor;
-import java.io.FileInputStream;
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
- * Stdout as a pipe or a {@link StdoutSocket}, which tells how much of an output its reader has
- * taken.
+ * Stdout as a pipe, or as the socket that Node.js and ksh use in its place. Tells how much of an
+ * output the reader has certainly taken.
  */
 public final class Pipe {
 
-  private static final int FILE_TYPE = 0xf000;
-  private static final int FIFO = 0x1000;
-  private static final int SOCKET = 0xc000;
+  /** What a pipe of Linux takes without blocking, once {@code poll} says that it has room. */
+  private static final int PAGE = 4_096;
 
-  /** What an empty pipe takes without blocking. */
-  private static final int CAPACITY = 65_536;
-
-  /** Either end of a pipe tells what it holds, even after the reader has ended. */
-  private static final FileInputStream CONTENT = new FileInputStream(FileDescriptor.out);
+  /**
+   * How far the reader has come.
+   *
+   * @param bytesRead of the current output. Other writers can only make the number lower
+   * @param isDrained whether the reader has taken all that any process has written
+   */
+  public record Progress(int bytesRead, boolean isDrained, boolean hasReaderEnded) {}
 
   private final StandardStream stdout;
-  private final byte[] output;
-  private final boolean isSocket = isSocket();
+  private final StdoutCalls calls;
+  private final boolean isSocket;
+  private byte[] output = {};
   private int written;
   private int read;
 
-  /** Prepares to send an output to a stream that {@link #is} a pipe. */
-  public Pipe(StandardStream stdout, byte[] output) {
+  private Pipe(StandardStream stdout, boolean isSocket) {
     this.stdout = stdout;
-    this.output = output;
+    this.calls = stdout.calls();
+    this.isSocket = isSocket;
   }
 
-  /** Returns whether a writer is stdout, and that is a pipe. */
-  public static boolean is(PrintWriter out) {
-    return out instanceof StandardStream && (fileType() == FIFO || isSocket());
-  }
-
-  private static boolean isSocket() {
-    return fileType() == SOCKET && System.getProperty("os.name").equals("Linux");
-  }
-
-  private static int fileType() {
-    try {
-      return (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
-    } catch (IOException e) {
-      return 0; // It is closed, which the first write reports.
+  /** Returns the pipe behind a writer; empty if there is none, or if it {@link #hidesProgress}. */
+  public static Optional<Pipe> of(PrintWriter out) {
+    if (!(out instanceof StandardStream stdout) || hidesProgress(out)) {
+      return Optional.empty();
     }
+    return switch (stdout.calls().stat().type()) {
+      case PIPE -> Optional.of(new Pipe(stdout, false));
+      case SOCKET -> Optional.of(new Pipe(stdout, true));
+      case OTHER -> Optional.empty();
+    };
   }
 
-  /** Writes the next part if the pipe is empty, so that a slow reader does not block the caller. */
-  public void refill() {
-    if (written < output.length && isEmpty()) {
-      read = written;
-      int length = Math.min(CAPACITY, output.length - written);
+  /** Returns whether a writer leads to a reader, and the system does not tell what that took. */
+  public static boolean hidesProgress(PrintWriter out) {
+    if (!(out instanceof StandardStream stdout)) {
+      return false;
+    }
+    StdoutCalls calls = stdout.calls();
+    StdoutCalls.Stat stat = calls.stat();
+    return switch (stat.type()) {
+      // macOS counts the bytes only of a pipe that has no name.
+      case PIPE -> !calls.isLinux() && stat.links() > 0;
+      case SOCKET -> calls.queued().isEmpty();
+      case OTHER -> false;
+    };
+  }
+
+  /** Begins an output, which {@link #advance} writes. */
+  public void begin(byte[] bytes) {
+    output = bytes;
+    written = 0;
+    read = 0;
+  }
+
+  /** Writes as much as fits, so that a slow reader does not block the caller. */
+  public Progress advance() {
+    while (written < output.length && !stdout.checkError() && has(StdoutCalls.POLLOUT)) {
+      int length = Math.min(PAGE, output.length - written);
       stdout.writeBytes(output, written, length);
       written += stdout.checkError() ? 0 : length;
     }
-  }
-
-  /** Returns how many bytes the reader has taken. Other writers can only make the number lower. */
-  public int bytesRead() {
-    if (!isSocket) {
-      read = Math.max(read, written - unread());
-    } else if (isEmpty()) {
-      read = written;
+    // Asked first, because a reader may take the rest and end at any moment.
+    boolean hasEnded = ReaderWatch.hasEnded(stdout);
+    OptionalLong unread = isSocket ? unreadInSocket() : unreadInPipe();
+    if (unread.isPresent()) {
+      read = (int) Math.max(read, written - unread.getAsLong());
     }
-    return read;
+    return new Progress(read, read == output.length && unread.orElse(1) == 0, hasEnded);
   }
 
-  private boolean isEmpty() {
-    return isSocket ? StdoutSocket.isAllRead() : unread() == 0;
+  /**
+   * Linux has the count in {@code FIONREAD}, even after the reader has ended. macOS has it in
+   * {@code fstat}, and only until then. Each answers 0 to the other call.
+   */
+  private OptionalLong unreadInPipe() {
+    long unread = Math.max(calls.readable(), calls.stat().size());
+    boolean isValid = calls.isLinux() || !ReaderWatch.hasEnded(stdout);
+    return isValid ? OptionalLong.of(unread) : OptionalLong.empty();
   }
 
-  private static int unread() {
-    try {
-      return CONTENT.available();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot ask what stdout holds: " + e.getMessage(), e);
-    }
+  /** A socket counts buffers instead of bytes, so it can only tell that all was read. */
+  private OptionalLong unreadInSocket() {
+    // A reader that ends empties the socket too, but Linux first marks it with an error. A write
+    // that fails may clear that mark.
+    boolean isAllRead =
+        calls.queued().orElse(1) == 0 && !has(StdoutCalls.POLLERR) && !stdout.checkError();
+    return isAllRead ? OptionalLong.of(0) : OptionalLong.empty();
+  }
+
+  private boolean has(int event) {
+    return (calls.poll(StdoutCalls.POLLOUT) & event) != 0;
   }
 }

@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.output;
 
-import io.mq.ctl.os.linux.Linux;
 import io.mq.ctl.support.Threads;
 import java.io.PrintWriter;
 
@@ -11,9 +10,7 @@ import java.io.PrintWriter;
 public final class ReaderWatch implements AutoCloseable {
 
   private static final long PERIOD_MILLIS = 200;
-  private static final int STDOUT = 1;
-  private static final int POLLERR = 0x8;
-  private static final int POLLHUP = 0x10;
+  private static final int ENDED = StdoutCalls.POLLERR | StdoutCalls.POLLHUP;
 
   private final Thread command = Thread.currentThread();
   private final PrintWriter out;
@@ -28,11 +25,10 @@ public final class ReaderWatch implements AutoCloseable {
 
   /** Returns whether the reader of stdout has ended. Writes nothing. */
   public static boolean hasEnded(PrintWriter out) {
-    return out.checkError() || (out instanceof StandardStream && has(POLLERR | POLLHUP));
-  }
-
-  static boolean hasStdoutFailed() {
-    return has(POLLERR);
+    // macOS ignores a descriptor for which no event is asked.
+    return out.checkError()
+        || (out instanceof StandardStream stdout
+            && (stdout.calls().poll(StdoutCalls.POLLOUT) & ENDED) != 0);
   }
 
   private void watch() throws InterruptedException {
@@ -62,9 +58,5 @@ public final class ReaderWatch implements AutoCloseable {
     if (hasInterrupted) {
       var _ = Thread.interrupted();
     }
-  }
-
-  private static boolean has(int events) {
-    return (Linux.poll(STDOUT, 0) & events) != 0;
   }
 }

@@ -24,19 +24,36 @@ public final class StandardStream extends PrintWriter {
   private final OutputStream bytes;
   private final boolean wrapsComplaints;
   private final boolean isTerminal;
+  private final StdoutCalls calls;
 
   public StandardStream(FileDescriptor descriptor, boolean isTerminal) {
+    this(descriptor, isTerminal, StdoutCalls.NATIVE);
+  }
+
+  /** Creates a stream that asks another system than this machine's about its reader. */
+  public StandardStream(FileDescriptor descriptor, boolean isTerminal, StdoutCalls calls) {
     this(
         new BufferedOutputStream(new FileOutputStream(descriptor)),
         isTerminal,
-        isTerminal && descriptor == FileDescriptor.err);
+        isTerminal && descriptor == FileDescriptor.err,
+        calls);
   }
 
   StandardStream(OutputStream bytes, boolean isTerminal, boolean wrapsComplaints) {
+    this(bytes, isTerminal, wrapsComplaints, StdoutCalls.NATIVE);
+  }
+
+  private StandardStream(
+      OutputStream bytes, boolean isTerminal, boolean wrapsComplaints, StdoutCalls calls) {
     super(bytes, false, StandardCharsets.UTF_8);
     this.wrapsComplaints = wrapsComplaints;
     this.bytes = bytes;
     this.isTerminal = isTerminal;
+    this.calls = calls;
+  }
+
+  StdoutCalls calls() {
+    return calls;
   }
 
   @Override

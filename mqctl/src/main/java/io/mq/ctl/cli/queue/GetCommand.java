@@ -2,11 +2,10 @@ package io.mq.ctl.cli.queue;
 
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
-import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
-import io.mq.shared.client.MqSession;
-import io.mq.shared.client.MqSession.LeasedBytes;
+import io.mq.shared.client.MqSession.LeasedAhead;
 import io.mq.shared.client.Outcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,9 +39,11 @@ public final class GetCommand extends ReceiveCommand {
       description = "Wait for messages while the topic is empty (default: 0s)")
   TimeSpan wait = TimeSpan.parse("0s");
 
-  private final List<LeasedBytes> leased = new ArrayList<>();
-  private int remaining;
-  private boolean isComplete;
+  /** The messages for a format that prints them all as one document. */
+  private final List<LeasedAhead> document = new ArrayList<>();
+
+  private int printed;
+  private boolean hasEnded;
 
   @Override
   boolean showsAttempts() {
@@ -55,15 +56,27 @@ public final class GetCommand extends ReceiveCommand {
   }
 
   @Override
-  ExitCode receiveAll(MqSession session) throws InterruptedException {
+  void removalFailed(String message) {
+    throw ClusterException.failed(message);
+  }
+
+  @Override
+  ExitCode receiveAll() throws InterruptedException {
     requireRange("-n", count, 1, Integer.MAX_VALUE);
-    leased.clear();
-    remaining = count;
-    isComplete = false;
+    requireVisibleReader();
+    document.clear();
+    printed = 0;
+    hasEnded = false;
     if (wait.millis() == 0) {
-      receive(session);
-    } else if (!whileRead(() -> receive(session)) && !isComplete) {
+      holding(this::receive);
+    } else if (!whileRead(() -> holding(this::receive)) && printed < count) {
       throw unread();
+    }
+    if (passedOver() > 0) {
+      if (printed == 0) {
+        throw ClusterException.failed(notUtf8(passedOver()));
+      }
+      warn(notUtf8(passedOver()));
     }
     return ExitCode.OK;
   }
@@ -77,62 +90,59 @@ public final class GetCommand extends ReceiveCommand {
         : "the get was not confirmed, and may still take a message.";
   }
 
-  private void receive(MqSession session) throws InterruptedException {
+  private void receive() {
     if (wait.millis() > 0) {
       beginWait(cluster(), "a message in " + topic);
     }
     long start = System.nanoTime();
-    try (ShutdownGuard _ = new ShutdownGuard()) {
-      while (remaining > 0 && !Thread.currentThread().isInterrupted()) {
-        long left = wait.millis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
-        if (left > 0) {
-          // Ctrl-C ends the wait at once.
-          Outcome<List<LeasedBytes>> outcome = lease(session, left);
-          if (outcome instanceof Outcome.Done || !Thread.currentThread().isInterrupted()) {
-            Threads.finish(() -> received(session, outcome), GRACE_MILLIS);
-          }
-        } else {
-          Threads.finish(() -> received(session, lease(session, 0)), GRACE_MILLIS);
+    while (missing() > 0 && !hasEnded && !Thread.currentThread().isInterrupted()) {
+      long left = wait.millis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
+      if (left > 0) {
+        // Ctrl-C ends the wait at once.
+        Outcome<List<LeasedAhead>> outcome = lease(left);
+        boolean isCutShort = isEmpty(outcome) || Thread.currentThread().isInterrupted();
+        if (outcome instanceof Outcome.Done || !isCutShort) {
+          Threads.finish(() -> received(outcome), GRACE_MILLIS);
         }
-      }
-      if (Thread.currentThread().isInterrupted()) {
-        Threads.finish(() -> printAll(session), GRACE_MILLIS);
-        throw new InterruptedException();
+      } else {
+        Threads.finish(() -> received(lease(0)), GRACE_MILLIS);
       }
     }
+    Threads.finish(this::printDocument, GRACE_MILLIS);
   }
 
-  private Outcome<List<LeasedBytes>> lease(MqSession session, long waitMillis) {
+  private int missing() {
+    return count - printed - document.size();
+  }
+
+  private Outcome<List<LeasedAhead>> lease(long waitMillis) {
     // A document is printed at the end, so it says nothing about its reader's pace before.
-    int max = isTable() ? batchSize() : BATCH;
-    return session.leaseBytes(topic, Math.min(max, remaining), LEASE_MILLIS, waitMillis);
+    int max = isTable() ? leaseSize() : HeldMessages.BATCH;
+    return held().lease(Math.min(max, missing()), waitMillis);
   }
 
-  private void received(MqSession session, Outcome<List<LeasedBytes>> outcome) {
-    if (outcome instanceof Outcome.Done<List<LeasedBytes>>(List<LeasedBytes> messages)) {
+  private void received(Outcome<List<LeasedAhead>> outcome) {
+    if (outcome instanceof Outcome.Done<List<LeasedAhead>>(List<LeasedAhead> messages)) {
       endWait();
-      leased.addAll(messages);
-      remaining -= messages.size();
-      // Other formats print all messages as one document.
-      if (isTable() || remaining == 0) {
-        printAll(session);
+      if (isTable()) {
+        printed += print(printable(messages), batch);
+      } else {
+        document.addAll(printable(messages));
       }
-      isComplete = remaining == 0;
+      hasEnded = isAtPassLimit();
       return;
     }
-    boolean first = remaining == count;
-    remaining = 0;
-    printAll(session);
-    if (first || !isEmpty(outcome)) {
+    hasEnded = true;
+    printDocument();
+    boolean hasFoundNone = printed == 0 && passedOver() == 0;
+    if (hasFoundNone || !isEmpty(outcome)) {
       RequestException.require(topic, outcome);
     }
   }
 
-  private void printAll(MqSession session) {
-    if (!leased.isEmpty()) {
-      List<LeasedBytes> messages = List.copyOf(leased);
-      leased.clear();
-      print(session, messages);
-    }
+  private void printDocument() {
+    List<LeasedAhead> messages = List.copyOf(document);
+    document.clear();
+    printed += print(messages, messages.size());
   }
 }

@@ -2,10 +2,9 @@ package io.mq.ctl.cli.queue;
 
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.RequestException;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.client.MqSession;
-import io.mq.shared.client.MqSession.PeekedMessage;
-import io.mq.shared.client.Outcome;
-import io.mq.shared.wire.ErrorCode;
+import io.mq.shared.client.MqSession.PeekedBytes;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -25,7 +24,7 @@ public final class PeekCommand extends ClientCommand {
   private static final int PAGE = 256;
 
   /** A document is printed whole, so its messages have to fit into the memory. */
-  private static final long MAX_DOCUMENT_CHARS = 16_000_000;
+  private static final long MAX_DOCUMENT_BYTES = 16_000_000;
 
   @Parameters(paramLabel = "TOPIC", description = "Topic")
   String topic;
@@ -39,25 +38,33 @@ public final class PeekCommand extends ClientCommand {
   @Override
   ExitCode run(MqSession session) {
     requireRange("-n", count, 1, MAX_COUNT);
-    List<String> document = new ArrayList<>();
-    long chars = 0;
+    MessagePrinter printer = new MessagePrinter(out(), format(), style());
+    // A person sees where a terminal shows U+FFFD. A program would take it for the message.
+    boolean showsAll = isTable() && style().terminal();
+    List<byte[]> document = new ArrayList<>();
+    long bytes = 0;
+    int seen = 0;
     int shown = 0;
-    List<PeekedMessage> page =
-        RequestException.require(topic, session.peekAfter(topic, 0, Math.min(count, PAGE)));
+    List<PeekedBytes> page = next(session, 0, 0);
     while (!page.isEmpty()) {
       endWait();
-      List<String> texts = page.stream().map(PeekedMessage::text).toList();
-      shown += texts.size();
+      List<byte[]> messages =
+          page.stream()
+              .map(PeekedBytes::bytes)
+              .filter(it -> showsAll || printer.canPrint(it))
+              .toList();
+      seen += page.size();
+      shown += messages.size();
       if (isTable()) {
-        printer().texts("messages", texts);
+        printer.print(messages);
       } else {
-        document.addAll(texts);
-        chars += texts.stream().mapToLong(String::length).sum();
+        document.addAll(messages);
+        bytes += messages.stream().mapToLong(it -> it.length).sum();
       }
-      if (shown >= count || isUnread()) {
+      if (shown >= count || seen >= MAX_COUNT || isUnread()) {
         break;
       }
-      if (chars > MAX_DOCUMENT_CHARS) {
+      if (bytes > MAX_DOCUMENT_BYTES) {
         warn(
             "stopped after "
                 + count(shown, "message")
@@ -66,22 +73,31 @@ public final class PeekCommand extends ClientCommand {
       }
       page = next(session, page.getLast().id(), shown);
     }
+    reportBinary(seen - shown, shown);
     if (!isTable()) {
-      printer().texts("messages", document);
+      printer.print(document);
     }
     return ExitCode.OK;
   }
 
-  /** Returns the messages behind one, or none at the end of the topic. */
-  private List<PeekedMessage> next(MqSession session, long id, int shown) {
-    Outcome<List<PeekedMessage>> answer =
-        session.peekAfter(topic, id, Math.min(count - shown, PAGE));
-    // That is how nodes of release 0.11.0 end the pages.
-    if (answer instanceof Outcome.Refused<?> refused && refused.code() == ErrorCode.QUEUE_EMPTY) {
-      return List.of();
+  private void reportBinary(int leftOut, int shown) {
+    if (leftOut > 0) {
+      String message =
+          "left out %s, because this output takes only UTF-8; %s"
+              .formatted(count(leftOut, "binary message"), ReceiveCommand.HOW_TO_GET_BYTES);
+      if (shown == 0) {
+        throw ClusterException.failed(message);
+      }
+      warn(message);
     }
-    List<PeekedMessage> page = RequestException.require(topic, answer);
+  }
+
+  /** Returns the messages behind one, or the first ones for 0, or none at the end of the topic. */
+  private List<PeekedBytes> next(MqSession session, long id, int shown) {
+    List<PeekedBytes> page =
+        RequestException.require(
+            topic, session.peekBytes(topic, id, Math.min(count - shown, PAGE)));
     // Another program than mqnode may ignore the position, and answer with its first messages.
-    return page.isEmpty() || page.getFirst().id() > id ? page : List.of();
+    return id == 0 || page.isEmpty() || page.getFirst().id() > id ? page : List.of();
   }
 }
