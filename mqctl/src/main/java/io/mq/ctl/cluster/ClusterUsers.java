@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.OwnUsers;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.OpenAccess;
@@ -67,6 +68,7 @@ public final class ClusterUsers {
     }
     if (state.setup().users().orElseThrow().equals(ClusterFile.OWN_USERS)
         && !Files.exists(file.get())) {
+      OwnUsers.markCurrent(folder.path());
       ClusterFolder.writePrivately(file.get(), UsersFile.write(List.of()));
     }
     try {

@@ -49,7 +49,6 @@ public final class UsersFile {
   private static final String LITERAL_ADVICE =
       ". If a topic is really named like this, put " + LITERAL + " in front";
 
-  /** Also tells what {@link #write} returns from the files that {@link #migrated} converts. */
   private static final String HEADING = "# A right names one topic, unless it ends with *.\n";
 
   private static final int MAX_USERS = 10_000;
@@ -149,30 +148,19 @@ public final class UsersFile {
   /** Parses the text of a file, which errors name. */
   public static List<User> parse(Path file, String text) throws ConfigException {
     try {
-      return migrated(text, new UsersFile(text).users(document(text)));
+      return new UsersFile(text).users(document(text));
     } catch (ConfigException e) {
       throw new ConfigException("users file " + file + ", " + e.getMessage());
     }
   }
 
   /**
-   * Up to release 0.11, every name was the beginning of names, and mqctl stored it without a star.
-   * Those files have no version, and nodes of 0.11 would refuse one. So a file counts as one of
-   * them only if it is, byte for byte, what that mqctl wrote for its users.
+   * Returns the text that mqctl 0.11 stored for these users. Other programs write the same layout,
+   * so it says nothing about the age of a file that mqctl does not own.
    */
-  private static List<User> migrated(String text, List<User> users) {
-    UnaryOperator<String> oldSpelling =
-        name -> name.endsWith("*") && !name.equals("*") ? LITERAL + name : spell(name);
-    return text.equals(yaml(users, oldSpelling))
-        ? users.stream().map(UsersFile::withStars).toList()
-        : users;
-  }
-
-  private static User withStars(User user) {
-    Map<Right, List<String>> topics = new EnumMap<>(user.topics());
-    topics.replaceAll(
-        (_, names) -> names.stream().map(name -> name.equals("*") ? name : name + "*").toList());
-    return new User(user.name(), user.secret(), user.previousSecret(), topics);
+  public static String writeAsPrefixes(List<User> users) {
+    return yaml(
+        users, name -> name.endsWith("*") && !name.equals("*") ? LITERAL + name : spell(name));
   }
 
   private static ConfigValue document(String text) throws ConfigException {

@@ -38,43 +38,17 @@ final class UsersFileTest {
     assertTrue(user.sees("anything"));
   }
 
-  private static final String STORED_BY_0_11 =
-      """
-      users:
-      - name: shop
-        secret: 5f0c1d9e8b7a6f5e4d3c2b1a0f9e8d7c6b5a4f3e2d1c0b9a
-        produce:
-        - orders
-        - "literal:a,b"
-        consume:
-        - replies-
-        monitor:
-        - '*'
-      """;
-
-  @Test
-  void users_that_an_earlier_mqctl_has_stored_keep_their_rights_also_when_stored_again()
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "users:\n- name: shop\n  consume:\n  - orders\n",
+        "# ours\nusers:\n- name: shop\n  consume:\n  - orders\n",
+        "users:\n  - name: shop\n    consume: [orders]\n",
+        "{\"users\": [{\"name\": \"shop\", \"consume\": [\"orders\"]}]}"
+      })
+  void a_name_without_a_star_is_exact_whatever_the_layout_of_the_file(String text)
       throws Exception {
-    List<User> users = parse(STORED_BY_0_11);
-
-    assertEquals(List.of("orders*", "a,b*"), users.getFirst().topics().get(Right.PRODUCE));
-    assertEquals(List.of("*"), users.getFirst().topics().get(Right.MONITOR));
-    assertTrue(users.getFirst().has(Right.CONSUME, "replies-dead"));
-    assertEquals(users, parse(UsersFile.write(users)));
-    // A node of that release reads a final star alike, and knows no further field.
-    assertTrue(UsersFile.write(users).contains("  consume:\n  - replies-*\n"));
-  }
-
-  @Test
-  void a_name_is_exact_in_a_file_that_someone_has_changed_or_that_is_stored_today()
-      throws Exception {
-    for (String text :
-        List.of("# ours\n" + STORED_BY_0_11, STORED_BY_0_11.replace("replies-", "replies-*"))) {
-      List<User> users = parse(text);
-
-      assertFalse(users.getFirst().has(Right.PRODUCE, "orders-payroll"));
-      assertEquals(users, parse(UsersFile.write(users)));
-    }
+    assertEquals(List.of("orders"), parse(text).getFirst().topics().get(Right.CONSUME));
   }
 
   @Test

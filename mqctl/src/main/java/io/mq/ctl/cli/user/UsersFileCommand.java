@@ -3,6 +3,7 @@ package io.mq.ctl.cli.user;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.state.OwnUsers;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.config.User;
@@ -26,7 +27,7 @@ abstract class UsersFileCommand extends BaseCommand {
 
   private Path path() {
     if (file != null) {
-      return requireFile(file);
+      return OwnUsers.upgraded(requireFile(file));
     }
     Cluster cluster = cluster();
     return cluster

@@ -27,6 +27,7 @@ import java.util.Optional;
  * cluster.json     {@link ClusterState}, with secrets
  * config.json      addresses of all mqnodes, in the format of the RRMQ course
  * users.yaml       the users, with secrets, if the cluster has some and names no other file
+ * users.version    see {@link OwnUsers}
  * lock             held while the state changes
  * events.jsonl     what mqctl has done to the cluster
  * backup           restored by the nodes of a new cluster, then deleted
@@ -143,12 +144,13 @@ public final class ClusterFolder {
     return new TlsFolder(folder.resolve("tls"));
   }
 
-  /** Returns the file of users that the nodes are started with, if any. */
+  /** Returns the file of users that the nodes are started with, if any, in today's form. */
   public Optional<Path> usersFile(ClusterState state) {
     return state
         .setup()
         .users()
-        .map(file -> folder.resolve(file.equals(ClusterFile.OWN_USERS) ? "users.yaml" : file));
+        .map(file -> folder.resolve(file.equals(ClusterFile.OWN_USERS) ? OwnUsers.FILE : file))
+        .map(OwnUsers::upgraded);
   }
 
   public Path backupFile() {

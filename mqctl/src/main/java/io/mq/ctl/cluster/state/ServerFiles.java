@@ -40,6 +40,7 @@ import java.util.stream.Stream;
  * founded         see {@link ServerFolder}
  * tls/            see {@link TlsFolder}
  * users.yaml      unless the cluster file names another
+ * users.version   see {@link OwnUsers}
  * n1/             all that the server of n1 needs in /etc/mqnode:
  * n1/config.json  its configuration
  * n1/mqnode.env   its secrets and arguments, for systemd or a shell
@@ -50,7 +51,7 @@ import java.util.stream.Stream;
  */
 public final class ServerFiles {
 
-  private static final String USERS = "users.yaml";
+  private static final String USERS = OwnUsers.FILE;
   private static final String BACKUP = "restore.backup";
 
   /** A step in the rotation of the cluster secret and the admin token. */
@@ -117,8 +118,11 @@ public final class ServerFiles {
   public List<Written> write(Optional<Rotation> rotation, Optional<Path> backup)
       throws ConfigException {
     Saved saved = next(read(), rotation, backup.isPresent());
+    // The version of users that were copied into a new folder is unknown, so they stay as they are.
+    var _ = OwnUsers.upgraded(folder.resolve(USERS));
     Optional<String> users = users();
     createFolder(folder);
+    OwnUsers.markCurrent(folder);
     if (ServerFolder.foundsByItself(folder)) {
       ServerFolder.recordFounding(folder, Optional.empty());
     }
@@ -218,7 +222,10 @@ public final class ServerFiles {
     if (saved.isEmpty()) {
       // A new cluster may take over the CA and the users of another, so that its clients need no
       // change.
-      String[] others = folder.toFile().list((_, name) -> !Set.of("tls", USERS).contains(name));
+      String[] others =
+          folder
+              .toFile()
+              .list((_, name) -> !Set.of("tls", USERS, OwnUsers.VERSION_FILE).contains(name));
       if (Files.exists(folder) && (others == null || others.length > 0)) {
         throw ClusterException.usage(
             folder
@@ -313,7 +320,10 @@ public final class ServerFiles {
     boolean isOwn = file.users().get().equals(ClusterFile.OWN_USERS);
     Path source = isOwn ? folder.resolve(USERS) : Path.of(file.users().get());
     return Optional.of(
-        UsersFile.write(isOwn && !Files.exists(source) ? List.of() : UsersFile.read(source)));
+        UsersFile.write(
+            isOwn && !Files.exists(source)
+                ? List.of()
+                : UsersFile.read(OwnUsers.upgraded(source))));
   }
 
   private ClusterState state(Saved saved) {
