@@ -68,7 +68,8 @@ service:
   type: ClusterIP
   annotations: {}
 
-# Needs the Prometheus Operator.
+# Needs the Prometheus Operator. The metrics port asks for no credentials, so it has the series of single topics only with
+# --metrics-public-topics in extraArgs.
 podMonitor:
   enabled: false
   labels: {}

@@ -80,6 +80,7 @@ class ChartIT {
     assertEquals("app", UsersFile.parse(Path.of("users.yaml"), users).getFirst().name());
     assertTrue(yaml.contains("--users="));
     assertFalse(yaml.contains("--allow-faults"));
+    assertFalse(yaml.contains("--metrics-public-topics"));
     assertEquals(List.of("Retain", "Retain"), values(yaml, " +when(?:Deleted|Scaled)"));
     assertEquals(List.of("keep"), values(yaml, " +helm.sh/resource-policy"));
     assertEquals(List.of("false"), values(yaml, "  testing"));

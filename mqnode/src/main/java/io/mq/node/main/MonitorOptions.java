@@ -11,10 +11,12 @@ import picocli.CommandLine.TypeConversionException;
  * @param hasMetrics false if it has only the probes
  * @param maxTopics how many topics get series of their own
  * @param ownPort where it serves metrics and probes, besides the client port
+ * @param hasPublicTopics whether that port names topics even if clients need credentials
  */
-record MonitorOptions(boolean hasMetrics, int maxTopics, Optional<Address> ownPort) {
+record MonitorOptions(
+    boolean hasMetrics, int maxTopics, Optional<Address> ownPort, boolean hasPublicTopics) {
 
-  static final MonitorOptions DEFAULT = new MonitorOptions(true, 100, Optional.empty());
+  static final MonitorOptions DEFAULT = new MonitorOptions(true, 100, Optional.empty(), false);
 
   static final int MAX_TOPICS = 10_000;
 

@@ -42,6 +42,7 @@ final class NodeMonitor implements AutoCloseable {
   private final Instant startedAt = Instant.now();
   private final Optional<Instruments> instruments;
   private final List<Route> routes = new ArrayList<>();
+  private final List<Route> ownRoutes = new ArrayList<>();
   private Probes probes;
   private volatile LongSupplier transferBytes = () -> 0;
   private volatile Supplier<Resources.Connections> connections =
@@ -85,17 +86,21 @@ final class NodeMonitor implements AutoCloseable {
     // An idle event loop sleeps until its next heartbeat.
     probes = new Probes(loop, timing.heartbeatMillis() + STALL_MILLIS);
     routes.addAll(probes.routes());
+    ownRoutes.addAll(probes.routes());
     if (instruments.isPresent()) {
-      routes.add(
-          new MetricsRoute(
-                  loop,
-                  timing.tickMillis(),
-                  instruments.get(),
-                  probes,
-                  options.monitor().maxTopics(),
-                  () -> resources(tls))
-              .route());
+      Route metrics = metricsRoute(loop, tls, options.monitor().maxTopics());
+      routes.add(metrics);
+      // The monitor's own port asks for no credentials.
+      boolean namesTopics = options.isOpen() || options.monitor().hasPublicTopics();
+      ownRoutes.add(namesTopics ? metrics : metricsRoute(loop, tls, 0));
     }
+  }
+
+  private Route metricsRoute(NodeLoop loop, Optional<NodeTls> tls, int maxTopics) {
+    long tickMillis = options.config().timing().tickMillis();
+    return new MetricsRoute(
+            loop, tickMillis, instruments.orElseThrow(), probes, maxTopics, () -> resources(tls))
+        .route();
   }
 
   /** Returns the routes of the monitor, for the client port. */
@@ -115,8 +120,8 @@ final class NodeMonitor implements AutoCloseable {
         () -> new Resources.Connections(limits.openConnections(), limits.maxConnections());
     Set<String> hostNames = options.config().hostNames();
     server =
-        ownPort.map(
-            port -> HttpServer.start("metrics", port, hostNames, routes, Limits.ofPeerPort(), log));
+        ownPort.map(port ->
+            HttpServer.start("metrics", port, hostNames, ownRoutes, Limits.ofPeerPort(), log));
   }
 
   private Resources resources(Optional<NodeTls> tls) throws IOException {

@@ -27,6 +27,7 @@ final class NodeUsage {
   static final String ALLOW_FAULTS = "--allow-faults";
 
   private static final String METRICS_PORT = "--metrics-port";
+  private static final String PUBLIC_TOPICS = "--metrics-public-topics";
   private static final String METRICS_TOPICS = "--metrics-topics";
   private static final String NO_METRICS = "--no-metrics";
 
@@ -193,6 +194,7 @@ final class NodeUsage {
             .converters(MonitorOptions::parseMaxTopics)
             .description("Export metrics for the N topics with the most messages (default: 100).")
             .build());
+    spec.addOption(flag(PUBLIC_TOPICS, "Name topics on the metrics port even if there are users."));
     spec.addOption(flag(NO_METRICS, "Collect no metrics. The probes remain."));
   }
 
@@ -202,7 +204,8 @@ final class NodeUsage {
     return new MonitorOptions(
         !given.hasMatchedOption(NO_METRICS),
         given.matchedOptionValue(METRICS_TOPICS, MonitorOptions.DEFAULT.maxTopics()),
-        Optional.ofNullable(ownPort));
+        Optional.ofNullable(ownPort),
+        given.hasMatchedOption(PUBLIC_TOPICS));
   }
 
   @SuppressWarnings("deprecation") // Nothing else lets an option do without the parameters.

@@ -17,6 +17,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The metrics and probes of running nodes. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -136,7 +138,7 @@ final class MonitoringIT {
   @Test
   void only_the_deepest_topics_have_series_and_their_names_stay_text() throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 1)) {
-      cluster.monitor = new MonitorOptions(true, 1, Optional.empty());
+      cluster.monitor = new MonitorOptions(true, 1, Optional.empty(), false);
       cluster.start(1);
       cluster.awaitLeader();
       call(cluster, 1, "PUT", "/v1/topics/empty");
@@ -183,13 +185,45 @@ final class MonitoringIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, false, true", "true, false, false", "true, true, true"})
+  void with_users_the_metrics_port_names_topics_only_on_request(
+      boolean hasUsers, boolean hasPublicTopics, boolean isNamed) throws Exception {
+    int port = TestCluster.freePort();
+    try (TestCluster cluster = new TestCluster(folder, 1);
+        HttpCaller anyone = new HttpCaller(port)) {
+      cluster.monitor =
+          new MonitorOptions(
+              true, 1, Optional.of(MonitorOptions.parseAddress("" + port)), hasPublicTopics);
+      if (hasUsers) {
+        cluster.useUsers(Files.writeString(folder.resolve("users.yaml"), "users: []"));
+      }
+      cluster.start(1);
+      cluster.awaitLeader();
+      try (HttpCaller admin = cluster.client(1)) {
+        assertEquals(201, admin.call("PUT", "/v1/topics/payroll", null, TOKEN).statusCode());
+        waitFor("the topic's series")
+            .until(() -> admin.call("GET", "/metrics", null, TOKEN).body().contains("payroll"));
+      }
+
+      // A scrape leaves out all figures of topics if the node is too busy to collect them.
+      String metrics =
+          waitFor("the number of topics")
+              .until(
+                  () -> anyone.answer("GET", "/metrics", null), it -> it.contains("\nmq_topics "));
+
+      assertEquals(isNamed, metrics.contains("payroll"), metrics);
+      assertTrue(metrics.contains("\nmq_topics 1.0\n"), metrics);
+    }
+  }
+
   @Test
   void the_metrics_port_serves_metrics_and_probes_and_nothing_else() throws Exception {
     int port = TestCluster.freePort();
     try (TestCluster cluster = new TestCluster(folder, 2);
         HttpCaller monitor = new HttpCaller(port)) {
       cluster.monitor =
-          new MonitorOptions(true, 1, Optional.of(MonitorOptions.parseAddress("" + port)));
+          new MonitorOptions(true, 1, Optional.of(MonitorOptions.parseAddress("" + port)), false);
       cluster.start(1);
 
       assertTrue(monitor.answer("GET", "/metrics", null).contains("\nmq_has_leader 0.0\n"));
@@ -206,7 +240,7 @@ final class MonitoringIT {
   @Test
   void without_metrics_the_probes_remain() throws Exception {
     try (TestCluster cluster = new TestCluster(folder, 1)) {
-      cluster.monitor = new MonitorOptions(false, 1, Optional.empty());
+      cluster.monitor = new MonitorOptions(false, 1, Optional.empty(), false);
       cluster.start(1);
 
       assertTrue(call(cluster, 1, "GET", "/metrics").startsWith("404 "));

@@ -137,7 +137,7 @@ class TlsClusterIT {
     create(1);
     int port = TestCluster.freePort();
     cluster.monitor =
-        new MonitorOptions(true, 1, Optional.of(MonitorOptions.parseAddress("" + port)));
+        new MonitorOptions(true, 1, Optional.of(MonitorOptions.parseAddress("" + port)), false);
     cluster.tls.put(1, files.get(1).settings(Mode.MUTUAL));
     cluster.start(1);
 
