@@ -62,7 +62,9 @@ class AttachIT {
     assertContains("n3", mqctl.run("watch --frames 1").done());
     assertContains("attached", mqctl.run("cluster list").done());
     mqctl.run("transfer-leader --timeout 60s").done();
-    mqctl.run("bench get --prefill 100 --warmup 0s -d 2m").done(); // It ends with the messages.
+    mqctl
+        .run("--yes bench get --prefill 100 --warmup 0s -d 2m")
+        .done(); // It ends with the messages.
     Path backup = mqctl.state().resolve("backup");
     assertContains("Saved", mqctl.run("cluster backup " + backup).err());
   }

@@ -281,8 +281,8 @@ public abstract class BaseCommand implements Callable<Integer> {
 
   /**
    * Asks the user before a cluster that may be in production is disturbed, once for each run of
-   * this command. {@link #cluster} does so by itself before it signals nodes, and for a {@link
-   * Destructive} command.
+   * this command. {@link #cluster} does so by itself for all but the {@link HarmlessCommands}, and
+   * before it signals nodes.
    *
    * @throws ClusterException if the user declines, or cannot be asked
    */
@@ -408,11 +408,22 @@ public abstract class BaseCommand implements Callable<Integer> {
       command.requirePossible(cluster);
       requireChosen(cluster.folder().name());
       confirmFaults(cluster);
+    } else if (isAttached(cluster) && HarmlessCommands.mayHarm(spec, cluster.host())) {
+      confirmFaults(cluster);
     }
     cluster.confirmSignalsWith(this::confirmFaults);
     cluster.showElectionsWith(() -> beginWait(cluster, "a leader"), this::endWait);
     opened = Optional.of(cluster.folder());
     return cluster;
+  }
+
+  /** Some commands also open a cluster whose state is missing or damaged, to remove it. */
+  private static boolean isAttached(Cluster cluster) {
+    try {
+      return cluster.folder().read().flatMap(ClusterState::attachment).isPresent();
+    } catch (ClusterException e) {
+      return false;
+    }
   }
 
   /** Describes that cluster without acting on it, or the default of cluster up if none exists. */
