@@ -3,6 +3,7 @@ package io.mq.ctl.e2e;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
@@ -10,6 +11,11 @@ import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -24,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** {@code mqctl chaos crash} with real commands, on a folder whose file f holds "old". */
 class CrashIT {
@@ -286,6 +294,95 @@ class CrashIT {
 
     assertEquals("new\nold\n", Files.readString(report) + Files.readString(other));
     assertEquals(List.of("ran"), Files.readAllLines(log));
+  }
+
+  /** Returns a command that connects to a server, and fails if it cannot. */
+  private static String connect(ServerSocketChannel server) throws IOException {
+    String arguments =
+        server.getLocalAddress() instanceof InetSocketAddress address
+            ? "PeerAddr => q(127.0.0.1:%d)".formatted(address.getPort())
+            : "Peer => q(%s)".formatted(server.getLocalAddress());
+    String kind = server.getLocalAddress() instanceof InetSocketAddress ? "INET" : "UNIX";
+    return "%s -MIO::Socket -e 'IO::Socket::%s->new(%s) or die qq(no server\\n)'"
+        .formatted(RequiredProgram.find("perl"), kind, arguments);
+  }
+
+  private ServerSocketChannel listen(StandardProtocolFamily family) throws IOException {
+    ServerSocketChannel server = ServerSocketChannel.open(family);
+    server.bind(
+        family == StandardProtocolFamily.UNIX
+            ? UnixDomainSocketAddress.of(folder.resolve("socket"))
+            : new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    server.configureBlocking(false);
+    return server;
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"INET", "UNIX"})
+  void no_program_reaches_a_server_of_this_machine_unless_the_user_allows_it(
+      StandardProtocolFamily family) throws IOException {
+    try (ServerSocketChannel server = listen(family)) {
+      String upload = connect(server);
+      String rebuild = "chaos rebuild %s/runs/latest 1".formatted(folder);
+
+      assertSays(2, "command must succeed.*no server.*--allow-network", crash(upload, "true"));
+      assertSays(
+          4,
+          "^VIOLATION",
+          crash(
+              upload + "; echo new > f",
+              upload + "; " + OLD_OR_NEW,
+              "--setup=! " + upload,
+              "--only=kill"));
+      if (family == StandardProtocolFamily.INET) {
+        assertEquals(1, inShell(rebuild, upload).status());
+      }
+      assertNull(server.accept());
+
+      assertSays(
+          4,
+          "chaos rebuild --allow-network",
+          crash(
+              upload + " && echo new > f",
+              upload + " && " + OLD_OR_NEW,
+              "--allow-network",
+              "--only=kill"));
+      inShell(rebuild + " --allow-network", upload).done();
+    }
+  }
+
+  private Ended inShell(String command, String line) {
+    return mqctl.run(
+        "",
+        Stream.concat(Stream.of(command.split(" ")), Stream.of("--", "sh", "-c", line))
+            .toArray(String[]::new));
+  }
+
+  /** Without root, a folder with a mount below it gets no overlay, which would cut a socket off. */
+  @Test
+  void an_ordinary_user_has_a_loopback_of_its_own_and_no_socket_of_this_machine() throws Exception {
+    try (ServerSocketChannel tcp = listen(StandardProtocolFamily.INET);
+        ServerSocketChannel unix = listen(StandardProtocolFamily.UNIX)) {
+      Files.setAttribute(folder.resolve("socket"), "unix:mode", 0777);
+      Files.writeString(
+          folder.resolve("upload"),
+          """
+          if %s || %s; then exit 1; fi
+          perl -MIO::Socket -e '$own = IO::Socket::INET->new(Listen => 1, LocalAddr => q(127.0.0.1));
+            IO::Socket::INET->new(q(127.0.0.1:) . $own->sockport) or die'
+          """
+              .formatted(connect(tcp), connect(unix)));
+      String script =
+          """
+          mkdir data && echo old > data/f
+          "$MQ/mqctl/bin/mqctl" chaos crash --data data --only kill -- \\
+            sh -ec 'sh ../upload; echo new > data/t; mv data/t data/f'
+          """;
+
+      assertSays(0, "^OK", withoutRoot(script));
+      assertNull(tcp.accept());
+      assertNull(unix.accept());
+    }
   }
 
   @Test

@@ -116,6 +116,11 @@ final class ChaosCrashCommand extends BaseCommand {
   List<Path> writable = new ArrayList<>();
 
   @Option(
+      names = "--allow-network",
+      description = "Let the programs reach servers, which may get made-up data")
+  boolean allowsNetwork;
+
+  @Option(
       names = "--setup",
       paramLabel = "CMD",
       description = "Shell command that runs first; its files count as synced")
@@ -315,6 +320,7 @@ final class ChaosCrashCommand extends BaseCommand {
     requireRange("--jobs", workers, 1, MAX_JOBS);
     return new CrashPlan(
         places,
+        allowsNetwork,
         Optional.ofNullable(setup),
         command,
         input,
@@ -417,12 +423,14 @@ final class ChaosCrashCommand extends BaseCommand {
     lines.stream().limit(isQuiet() ? 1 : lines.size()).map(style()::text).forEach(out()::println);
   }
 
-  private static List<Finding> findings(CrashResult result, Path folder) {
+  private List<Finding> findings(CrashResult result, Path folder) {
     return CrashText.findings(result, rebuild(folder));
   }
 
-  private static String rebuild(Path folder) {
-    return "mqctl chaos rebuild " + Escape.shell(folder.toString());
+  private String rebuild(Path folder) {
+    return "mqctl chaos rebuild "
+        + (allowsNetwork ? "--allow-network " : "")
+        + Escape.shell(folder.toString());
   }
 
   private List<String> lines(CrashResult result, Path folder) {

@@ -48,6 +48,11 @@ final class ChaosRebuildCommand extends BaseCommand {
       description = "Write the state into a new folder instead")
   Path into;
 
+  @Option(
+      names = "--allow-network",
+      description = "Let the command reach servers, with damaged data")
+  boolean allowsNetwork;
+
   @Override
   protected ExitCode run() throws Exception {
     SavedStates states = new SavedStates(run);
@@ -64,7 +69,7 @@ final class ChaosRebuildCommand extends BaseCommand {
     // Ctrl-C is meant for the debugger.
     Object handler = Signals.register("INT", () -> {});
     try {
-      return states.enter(finding, words, environment, this::warn) == 0
+      return states.enter(finding, words, allowsNetwork, environment, this::warn) == 0
           ? ExitCode.OK
           : ExitCode.FAILED;
     } finally {
@@ -75,6 +80,8 @@ final class ChaosRebuildCommand extends BaseCommand {
   private void copy(SavedStates states) throws Exception {
     if (command != null) {
       throw ClusterException.usage("--into and a command exclude each other.");
+    } else if (allowsNetwork) {
+      throw ClusterException.usage("--into runs nothing, so leave out --allow-network.");
     }
     states.copy(finding, into, this::warn);
     String said = states.said(finding).toString();

@@ -70,7 +70,7 @@ public final class CrashRun {
   public static End run(CrashPlan plan, Progress progress)
       throws IOException, InterruptedException {
     CrashRun test = new CrashRun(plan, progress);
-    try (Stage stage = Stage.open(plan.places(), plan.environment())) {
+    try (Stage stage = Stage.open(plan.places(), plan.allowsNetwork(), plan.environment())) {
       try {
         for (int number = 1; number <= plan.jobs(); number++) {
           test.workers.add(new LiveWorker(plan, stage, number));
@@ -206,7 +206,10 @@ public final class CrashRun {
       doubts.add(Doubt.Plain.TIMED_OUT);
     } else if (hasFailed && recording.refused().isEmpty()) {
       throw ClusterException.usage(
-          "the command must succeed without a crash, but it " + ending + ofSetup.hint("setup"));
+          "the command must succeed without a crash, but it "
+              + ending
+              + ofSetup.hint("setup")
+              + plan.networkHint());
     } else if (mount.isPresent()) {
       doubts.add(new Doubt.InnerMount(mount.get()));
     } else if (isIdle) {

@@ -130,7 +130,10 @@ final class Examination {
     } catch (Calibration.Unfit e) {
       if (doubts.isEmpty()) {
         throw ClusterException.usage(
-            e.getMessage() + first.ofSetup().hint("setup") + first.ofCommand().hint("command"));
+            e.getMessage()
+                + first.ofSetup().hint("setup")
+                + first.ofCommand().hint("command")
+                + plan.networkHint());
       }
       return false;
     }

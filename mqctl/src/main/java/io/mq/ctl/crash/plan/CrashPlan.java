@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /**
  * What to test.
  *
+ * @param allowsNetwork whether the user's programs can reach servers that they have not started
  * @param setup a line for the shell
  * @param checkTimeout empty to derive it from how long the check takes without a crash
  * @param isPosixBinding whether states that only POSIX allows are violations, and not notes
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  */
 public record CrashPlan(
     Places places,
+    boolean allowsNetwork,
     Optional<String> setup,
     List<String> command,
     CommandInput input,
@@ -49,6 +51,13 @@ public record CrashPlan(
   /** Returns true if a rejection of the state is no violation, because only POSIX allows it. */
   public boolean isNote(CrashState state) {
     return state.isOnlyPosix() && !isPosixBinding;
+  }
+
+  /** Returns a last line for the error about a program that fails without any crash. */
+  public String networkHint() {
+    return allowsNetwork
+        ? ""
+        : "\nIt had no network. If it needs a test server, give --allow-network.";
   }
 
   /** How states are judged. */

@@ -81,7 +81,8 @@ public record Checkpoint(String test, long start, long recording, Set<Long> pass
     // Saved digests depend on this text, to which these add nothing where they play no part.
     String more =
         String.join("\0", plan.ignored().globs())
-            + (rule instanceof OldOrNew files && files.followsData() ? "follows data" : "");
+            + (rule instanceof OldOrNew files && files.followsData() ? "follows data" : "")
+            + (plan.allowsNetwork() ? "network" : "");
     Bytes bytes = plan.input().bytes();
     String input = bytes.size() == 0 ? "" : Long.toString(bytes.hash());
     return new Digests(

@@ -124,7 +124,11 @@ public record SavedStates(Path path) {
    * were tested. Returns its exit code.
    */
   public int enter(
-      int number, List<String> command, Map<String, String> environment, Progress progress)
+      int number,
+      List<String> command,
+      boolean allowsNetwork,
+      Map<String, String> environment,
+      Progress progress)
       throws IOException, InterruptedException {
     Folder state = state(number, progress);
     Places places = places();
@@ -134,7 +138,7 @@ public record SavedStates(Path path) {
             "the folder %s no longer exists; create it, or use --into.".formatted(data));
       }
     }
-    try (Stage stage = Stage.open(places, environment);
+    try (Stage stage = Stage.open(places, allowsNetwork, environment);
         Workspace scene = new Workspace(stage, Workspace.Use.CHECK)) {
       scene.renew();
       scene.show(state);

@@ -51,6 +51,7 @@ final class SimulatedWorker implements Worker, Checker {
     Places places = new Places(List.of(data), List.of());
     return new CrashPlan(
         places,
+        false,
         Optional.empty(),
         command,
         new CommandInput(OptionalInt.empty(), TIME, _ -> {}),

@@ -101,7 +101,8 @@ public final class LiveWorker implements Worker {
                     : Job.exit(job.process().exitValue(), Job.cause(output));
           };
       if (!problem.isEmpty()) {
-        throw ClusterException.usage("nothing was tested, because the setup " + problem);
+        throw ClusterException.usage(
+            "nothing was tested, because the setup " + problem + plan.networkHint());
       }
     }
     if (!ofCommand.isIntact()) {

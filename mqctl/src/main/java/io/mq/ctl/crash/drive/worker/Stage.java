@@ -16,6 +16,7 @@ import io.mq.ctl.os.process.FolderProcesses;
 import io.mq.ctl.os.process.TemporaryFolder;
 import io.mq.ctl.os.sandbox.UserNamespace;
 import io.mq.ctl.os.sandbox.view.Inheritance;
+import io.mq.ctl.os.sandbox.view.NetworkAccess;
 import io.mq.ctl.os.sandbox.view.View;
 import io.mq.ctl.os.sandbox.view.ViewSpec;
 import io.mq.ctl.os.sandbox.view.Views;
@@ -53,6 +54,7 @@ public final class Stage implements AutoCloseable {
   private static final int MANY_ENTRIES = 200;
 
   private final Places places;
+  private final NetworkAccess network;
   private final Map<String, String> environment;
   private final TemporaryFolder folder;
   private final MountTable mounts;
@@ -64,9 +66,11 @@ public final class Stage implements AutoCloseable {
   private Optional<View> ofSetup = Optional.empty();
   private Inheritance inheritance = Inheritance.NONE;
 
-  private Stage(Places places, Map<String, String> environment, TemporaryFolder folder)
+  private Stage(
+      Places places, NetworkAccess network, Map<String, String> environment, TemporaryFolder folder)
       throws IOException {
     this.places = places;
+    this.network = network;
     this.environment = environment;
     this.folder = folder;
     mounts = MountTable.read();
@@ -80,7 +84,8 @@ public final class Stage implements AutoCloseable {
    *
    * @throws ClusterException if this machine cannot keep the user's files from being changed
    */
-  public static Stage open(Places places, Map<String, String> environment) throws IOException {
+  public static Stage open(Places places, boolean allowsNetwork, Map<String, String> environment)
+      throws IOException {
     Requirements.missingFor("crash tests")
         .ifPresent(missing -> {
           throw ClusterException.failed(missing + ".");
@@ -94,7 +99,11 @@ public final class Stage implements AutoCloseable {
     }
     TemporaryFolder folder = TemporaryFolder.create(parent.toRealPath(), "mq-crash-");
     try {
-      return new Stage(places, environment, folder);
+      return new Stage(
+          places,
+          allowsNetwork ? NetworkAccess.MACHINE : NetworkAccess.OWN_LOOPBACK,
+          environment,
+          folder);
     } catch (IOException e) {
       folder.close();
       throw refusal(e);
@@ -103,7 +112,7 @@ public final class Stage implements AutoCloseable {
 
   private static ClusterException refusal(IOException cause) {
     return ClusterException.failed(
-        ("cannot keep the test from changing your files (%s); it needs mount namespaces and"
+        ("cannot keep the test from changing your files (%s); it needs namespaces and"
                 + " overlays, and mqctl doctor says how to allow namespaces.")
             .formatted(cause.getMessage()));
   }
@@ -135,7 +144,8 @@ public final class Stage implements AutoCloseable {
   }
 
   private Views startViews(List<String> launcher, String name) throws IOException {
-    return new Views(subfolder(name), ChildProcess.inNewSession(launcher), environment, mounts);
+    return new Views(
+        subfolder(name), ChildProcess.inNewSession(launcher), environment, mounts, network);
   }
 
   public Roots roots() {

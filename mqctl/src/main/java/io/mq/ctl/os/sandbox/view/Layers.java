@@ -122,6 +122,7 @@ final class Layers {
           addStep(Action.READ_ONLY, path, path, 0);
         }
       }
+      case HIDDEN -> addStep(Action.HIDDEN, path, path, 0);
       case WRITABLE -> addStep(Action.WRITABLE, path, path, 0);
       case ALIAS -> createMountPoint(path);
     }

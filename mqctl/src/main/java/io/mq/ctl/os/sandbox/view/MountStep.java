@@ -22,6 +22,8 @@ record MountStep(Action action, Path source, Path target, long flags) {
     OVERLAY_OR_READ_ONLY,
     /** Is left out if the source is gone. */
     READ_ONLY,
+    /** Covers a socket with {@code /dev/null}, unless it is gone. */
+    HIDDEN,
     WRITABLE,
     /** The source is a path of the view. These steps come last. */
     ALIAS

@@ -17,6 +17,7 @@ public final class View implements AutoCloseable {
   private final Layers layers;
   private final Changes changes;
   private final Optional<Descriptor> userNamespace;
+  private final Optional<Descriptor> networkNamespace;
   private final Descriptor namespace;
   private final Descriptor root;
   private final Path namespaceName;
@@ -30,7 +31,8 @@ public final class View implements AutoCloseable {
       ViewSpec spec,
       Layers layers,
       Optional<Descriptor> userNamespace,
-      Inheritance inheritance)
+      Inheritance inheritance,
+      NetworkAccess network)
       throws IOException {
     this.layers = layers;
     this.userNamespace = userNamespace;
@@ -40,6 +42,10 @@ public final class View implements AutoCloseable {
     changes = layers.changes();
     namespaceName = Files.readSymbolicLink(thread.resolve("ns/mnt"));
     namespace = Descriptor.open(thread.resolve("ns/mnt"));
+    networkNamespace =
+        network == NetworkAccess.OWN_LOOPBACK
+            ? Optional.of(Descriptor.open(thread.resolve("ns/net")))
+            : Optional.empty();
     for (Path folder : spec.own()) {
       own.put(folder, Descriptor.open(Path.of(thread + "/root" + folder)));
     }
@@ -56,6 +62,7 @@ public final class View implements AutoCloseable {
       throw new IllegalStateException("the view is closed");
     }
     List<String> words = new ArrayList<>(List.of("nsenter", "--mount=" + namespace.path()));
+    networkNamespace.ifPresent(network -> words.add("--net=" + network.path()));
     userNamespace.ifPresent(
         user -> words.addAll(List.of("--user=" + user.path(), "--preserve-credentials")));
     words.add("--");
@@ -106,6 +113,7 @@ public final class View implements AutoCloseable {
       own.values().forEach(Descriptor::close);
       root.close();
       namespace.close();
+      networkNamespace.ifPresent(Descriptor::close);
     }
   }
 

@@ -36,6 +36,8 @@ final class ViewPlan {
     /** A new folder with an entry for each of the original. */
     OPENED,
     READ_ONLY,
+    /** A Unix socket that must not be reached. */
+    HIDDEN,
     WRITABLE,
     OWN,
     ALIAS,
@@ -46,6 +48,8 @@ final class ViewPlan {
   private static final int MAX_ENTRIES = 10_000;
 
   private static final int MAX_SOCKETS = 1_000;
+  private static final int S_IFMT = 0170000;
+  private static final int S_IFSOCK = 0140000;
 
   /** A larger file in an opened folder is read-only until it is one of the copies. */
   private static final long SMALL_BYTES = 256 << 10;
@@ -68,7 +72,8 @@ final class ViewPlan {
 
   private final boolean isPrivileged;
 
-  ViewPlan(ViewSpec spec, MountTable mounts, boolean isPrivileged) throws IOException {
+  ViewPlan(ViewSpec spec, MountTable mounts, boolean isPrivileged, NetworkAccess network)
+      throws IOException {
     this.spec = spec;
     this.mounts = mounts;
     this.isPrivileged = isPrivileged;
@@ -78,15 +83,49 @@ final class ViewPlan {
       add(mount);
     }
     spec.copies().stream().sorted().toList().reversed().forEach(path -> replace(path, Kind.COPY));
-    for (Path socket : sockets()) {
-      if (holder(socket).filter(above -> entries.get(above) == Kind.OVERLAY).isPresent()) {
-        entries.putIfAbsent(socket, Kind.READ_ONLY);
-      }
+    switch (network) {
+      case MACHINE -> keepSockets();
+      case OWN_LOOPBACK -> hideSockets();
     }
     KERNEL.stream().filter(Files::isDirectory).forEach(path -> replace(path, Kind.WRITABLE));
     spec.writable().forEach(path -> replace(path, Kind.WRITABLE));
     spec.own().forEach(path -> replace(path, Kind.OWN));
     spec.aliases().keySet().forEach(path -> replace(path, Kind.ALIAS));
+  }
+
+  /** An overlay would cut them off. */
+  private void keepSockets() throws IOException {
+    for (Path socket : sockets()) {
+      if (liesIn(socket, Kind.OVERLAY)) {
+        entries.putIfAbsent(socket, Kind.READ_ONLY);
+      }
+    }
+  }
+
+  /**
+   * A read-only mount would let connections through. A socket that is mounted into a container is
+   * not in the table of this network, but has an entry.
+   */
+  private void hideSockets() throws IOException {
+    entries.replaceAll(
+        (path, kind) -> kind == Kind.READ_ONLY && isSocket(path) ? Kind.HIDDEN : kind);
+    for (Path socket : sockets()) {
+      if (liesIn(socket, Kind.READ_ONLY)) {
+        entries.put(socket, Kind.HIDDEN);
+      }
+    }
+  }
+
+  private boolean liesIn(Path path, Kind kind) {
+    return holder(path).map(entries::get).equals(Optional.of(kind));
+  }
+
+  private static boolean isSocket(Path path) {
+    try {
+      return ((int) Files.getAttribute(path, "unix:mode", NOFOLLOW_LINKS) & S_IFMT) == S_IFSOCK;
+    } catch (IOException e) {
+      return false; // It is gone, or closed to this user.
+    }
   }
 
   /** Returns the nearest folder above a path that has an entry. */
@@ -176,7 +215,7 @@ final class ViewPlan {
     }
   }
 
-  /** Returns the Unix sockets of this machine's servers, which an overlay would cut off. */
+  /** Returns the Unix sockets of this machine's servers. */
   private static List<Path> sockets() throws IOException {
     List<Path> sockets = new ArrayList<>();
     Path table = Path.of("/proc/self/net/unix");

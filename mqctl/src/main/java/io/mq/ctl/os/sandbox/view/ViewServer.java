@@ -38,19 +38,27 @@ final class ViewServer {
   private final Path stage;
 
   private final Path layers;
+  private final NetworkAccess network;
   private OverlayMode mode;
 
-  private ViewServer(Path folder) throws IOException {
+  private ViewServer(Path folder, NetworkAccess network) throws IOException {
+    this.network = network;
     stage = Files.createDirectories(folder.resolve("mnt"));
     layers = Files.createDirectories(folder.resolve(LAYERS));
   }
 
-  /** Takes the folder for its files. */
+  /** Takes the folder for its files, and the {@link NetworkAccess} of all views. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    new ViewServer(Path.of(arguments[0])).serve();
+    new ViewServer(Path.of(arguments[0]), NetworkAccess.valueOf(arguments[1])).serve();
   }
 
   private void serve() throws IOException, InterruptedException {
+    try {
+      enterNetwork(); // If it fails now, mqctl can still try a user namespace.
+    } catch (IOException e) {
+      answer(e.getMessage());
+      return;
+    }
     Optional<OverlayMode> possible = tryOverlay();
     // The folder may lie on an overlay itself, as in Docker, or on a network.
     if (possible.isEmpty() && MountCalls.mount("tmpfs", layers, 0, "mode=700") == 0) {
@@ -72,6 +80,12 @@ final class ViewServer {
       }
     } catch (EOFException e) {
       // mqctl has ended.
+    }
+  }
+
+  private void enterNetwork() throws IOException {
+    if (network == NetworkAccess.OWN_LOOPBACK) {
+      Loopback.enter();
     }
   }
 
@@ -113,6 +127,7 @@ final class ViewServer {
 
   private void build(List<MountStep> steps) throws IOException {
     Linux.require("unshare", CLONE_NEWNS);
+    enterNetwork();
     for (MountStep step : steps) {
       mount(step);
       if (step.target().equals(ROOT)) {
@@ -134,6 +149,7 @@ final class ViewServer {
         }
       }
       case READ_ONLY -> bindReadOnly(path);
+      case HIDDEN -> hide(path);
       case WRITABLE -> require("mount", path, bind(step.source(), path));
       case ALIAS -> {
         require("mount", stage, MountCalls.mount(stage, stage, MS_PRIVATE));
@@ -161,6 +177,13 @@ final class ViewServer {
     if (result == 0 || (result != -Linux.ENOENT && Files.exists(path))) {
       require("mount", path, result);
       require("write-protect", path, MountCalls.makeReadOnly(staged(path)));
+    }
+  }
+
+  private void hide(Path path) throws IOException {
+    int result = bind(Path.of("/dev/null"), path);
+    if (result != -Linux.ENOENT) {
+      require("hide", path, result);
     }
   }
 

@@ -25,6 +25,7 @@ public final class Views implements AutoCloseable {
 
   private final Path folder;
   private final MountTable mounts;
+  private final NetworkAccess network;
   private final Process server;
   private final DataOutputStream requests;
   private final DataInputStream answers;
@@ -42,10 +43,15 @@ public final class Views implements AutoCloseable {
    * @throws IOException with the reason, if this machine allows no views
    */
   public Views(
-      Path folder, List<String> launcher, Map<String, String> environment, MountTable mounts)
+      Path folder,
+      List<String> launcher,
+      Map<String, String> environment,
+      MountTable mounts,
+      NetworkAccess network)
       throws IOException {
     this.folder = folder;
     this.mounts = mounts;
+    this.network = network;
     ProcessBuilder builder =
         new ProcessBuilder(Stream.concat(launcher.stream(), command().stream()).toList())
             .directory(new File("/"))
@@ -77,7 +83,7 @@ public final class Views implements AutoCloseable {
             .map(entry -> Path.of(entry).toAbsolutePath().toString())
             .toList();
     words.addAll(List.of("-cp", String.join(":", classes), ViewServer.class.getName()));
-    words.add(folder.toString());
+    words.addAll(List.of(folder.toString(), network.name()));
     return words;
   }
 
@@ -129,7 +135,8 @@ public final class Views implements AutoCloseable {
       }
       requests.flush();
       try {
-        return new View(Path.of("/proc", answer()), spec, prepared, userNamespace, inheritance);
+        return new View(
+            Path.of("/proc", answer()), spec, prepared, userNamespace, inheritance, network);
       } finally {
         requests.write(0);
         requests.flush();
@@ -139,7 +146,7 @@ public final class Views implements AutoCloseable {
 
   private synchronized ViewPlan plan(ViewSpec spec) throws IOException {
     if (!plans.containsKey(spec)) {
-      plans.put(spec, new ViewPlan(spec, mounts, mode == OverlayMode.PRIVILEGED));
+      plans.put(spec, new ViewPlan(spec, mounts, mode == OverlayMode.PRIVILEGED, network));
     }
     return plans.get(spec);
   }

@@ -8,6 +8,9 @@
  * io.mq.ctl.os.sandbox.view.Views} starts a second one there, the {@code ViewServer}, which only
  * mounts.
  *
+ * <p>Unless its {@link io.mq.ctl.os.sandbox.view.NetworkAccess} says otherwise, a view also has a
+ * network namespace of its own, and no way to the Unix sockets of this machine.
+ *
  * <p>A view keeps a well-meaning program from doing damage. It does not confine a hostile one.
  *
  * <p>A folder that a view replaces, such as the tested one of a crash test, is an opaque directory
