@@ -106,7 +106,7 @@ class TopicsOfFileIT {
   @Test
   void a_wrong_file_creates_no_cluster_and_fails_its_dry_run() throws Exception {
     for (String wrong :
-        List.of("topics: {t: {ttl: 5}}", "topics: {t: {source: none}}")) {
+        List.of("topics: {t: {ttl: 5}}", "topics: {t: {source: none}}", "users: none.yaml")) {
       Path other = Files.writeString(mqctl.state().resolve("other.yaml"), "nodes: 1\n" + wrong);
 
       assertEquals(2, mqctl.run("cluster up other --dry-run -f " + other).status(), wrong);

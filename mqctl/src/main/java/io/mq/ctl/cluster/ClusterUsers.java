@@ -29,20 +29,33 @@ public final class ClusterUsers {
    */
   public static void add(ClusterFolder folder, String file) {
     try (ClusterLock _ = ClusterLock.take(folder)) {
-      ClusterState before = Host.load(folder).orElseThrow();
-      Host.of(before).require(Host.Ability.LOCAL_FILES, "give the nodes users");
-      if (before.setup().users().isEmpty() || !file.equals(ClusterFile.OWN_USERS)) {
-        if (before.setup().users().filter(old -> !old.equals(file)).isPresent()
-            && StateHome.isRunning(folder)) {
-          throw ClusterException.usage(
-              "cluster %1$s runs with another file of users than %2$s; stop it first with mqctl cluster down %1$s."
-                  .formatted(folder.name(), file));
-        }
-        ClusterState after = before.with(before.setup().withUsers(file));
-        prepare(folder, after);
-        folder.save(after);
-      }
+      withUsers(folder, file)
+          .ifPresent(after -> {
+            prepare(folder, after);
+            folder.save(after);
+          });
     }
+  }
+
+  /** Refuses what {@link #add} would refuse, and changes nothing. */
+  public static void checkAdding(ClusterFolder folder, String file) {
+    withUsers(folder, file).ifPresent(after -> check(folder, after));
+  }
+
+  /** Returns the state of a cluster with a file of users; empty if it keeps the one that it has. */
+  private static Optional<ClusterState> withUsers(ClusterFolder folder, String file) {
+    ClusterState before = Host.load(folder).orElseThrow();
+    Host.of(before).require(Host.Ability.LOCAL_FILES, "give the nodes users");
+    if (before.setup().users().isPresent() && file.equals(ClusterFile.OWN_USERS)) {
+      return Optional.empty();
+    }
+    if (before.setup().users().filter(old -> !old.equals(file)).isPresent()
+        && StateHome.isRunning(folder)) {
+      throw ClusterException.usage(
+          "cluster %1$s runs with another file of users than %2$s; stop it first with mqctl cluster down %1$s."
+              .formatted(folder.name(), file));
+    }
+    return Optional.of(before.with(before.setup().withUsers(file)));
   }
 
   /** Makes an existing cluster remember that it may be open, as a new one does by itself. */
@@ -59,6 +72,21 @@ public final class ClusterUsers {
    * Creates the cluster's own file, or checks another one, before a node fails to start with it.
    */
   static void prepare(ClusterFolder folder, ClusterState state) {
+    check(folder, state);
+    if (lacksOwnFile(folder, state)) {
+      OwnUsers.markCurrent(folder.path());
+      ClusterFolder.writePrivately(
+          folder.usersFile(state).orElseThrow(), UsersFile.write(List.of()));
+    }
+  }
+
+  private static boolean lacksOwnFile(ClusterFolder folder, ClusterState state) {
+    return state.setup().users().equals(Optional.of(ClusterFile.OWN_USERS))
+        && folder.usersFile(state).filter(file -> !Files.exists(file)).isPresent();
+  }
+
+  /** Refuses what {@link #prepare} would refuse, and changes nothing. */
+  static void check(ClusterFolder folder, ClusterState state) {
     Optional<Path> file = folder.usersFile(state);
     if (file.isEmpty()) {
       return;
@@ -66,10 +94,8 @@ public final class ClusterUsers {
     if (!state.kind().isMqnode()) {
       throw ClusterException.usage("only mqnode has users, but this cluster runs another program.");
     }
-    if (state.setup().users().orElseThrow().equals(ClusterFile.OWN_USERS)
-        && !Files.exists(file.get())) {
-      OwnUsers.markCurrent(folder.path());
-      ClusterFolder.writePrivately(file.get(), UsersFile.write(List.of()));
+    if (lacksOwnFile(folder, state)) {
+      return;
     }
     try {
       var _ = UsersFile.read(file.get());

@@ -124,7 +124,7 @@ public final class Clusters {
         }
         ClusterState state =
             completed(new NewCluster(home).create(name, settings), settings, folder);
-        checkNew(state);
+        checkNew(folder, state);
         ClusterUsers.prepare(folder, state);
         file.ifPresent(folder::writeInitial);
         backup.filter(it -> !Files.isDirectory(it)).ifPresent(folder::keepBackup);
@@ -156,9 +156,10 @@ public final class Clusters {
   }
 
   /** Checks the layout of a new cluster, in a dry run as in a real one. */
-  private void checkNew(ClusterState state) {
+  private void checkNew(ClusterFolder folder, ClusterState state) {
     NodeProcesses.requireOwnSharedPort(state);
     DataFolder.requireUnused(state, home.folders());
+    ClusterUsers.check(folder, state);
   }
 
   /** Refuses the topics that {@link #up} would refuse, if the cluster has a leader to ask. */
@@ -218,7 +219,7 @@ public final class Clusters {
         existing.orElseGet(() -> completed(NewCluster.draft(name, settings), settings, folder));
     if (existing.isEmpty()) {
       checkNew(folder, file, backup);
-      checkNew(state);
+      checkNew(folder, state);
     }
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
     state.program().map(ProgramState::program).ifPresent(Needs::requireModules);

@@ -462,7 +462,9 @@ final class ClusterUpCommand extends BaseCommand {
       return Optional.of(
           settings.orElse(ClusterFile.ofSize(Clusters.DEFAULT_SIZE)).with(Fields.USERS, wanted));
     }
-    if (!dryRun && !temporary && backup == null) {
+    if (dryRun && !temporary) {
+      ClusterUsers.checkAdding(folder, wanted.get());
+    } else if (!temporary && backup == null) {
       ClusterUsers.add(folder, wanted.get());
     }
     return settings;
