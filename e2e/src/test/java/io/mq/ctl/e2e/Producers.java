@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 
 /** Clients that put messages one after the other, all at once, until told to stop. */
 final class Producers {
@@ -23,13 +24,25 @@ final class Producers {
   private final Queue<String> unknown = new ConcurrentLinkedQueue<>();
   private final Queue<String> refused = new ConcurrentLinkedQueue<>();
   private final List<Thread> threads = new ArrayList<>();
+  private final Duration pause;
   private volatile boolean stopping;
 
-  private Producers() {}
+  private Producers(Duration pause) {
+    this.pause = pause;
+  }
 
   /** Starts {@code count} of them. */
   static Producers start(MqClient client, String topic, int count) {
-    Producers producers = new Producers();
+    return start(client, topic, count, Duration.ZERO);
+  }
+
+  /** Starts producers that pause after each put, and so leave the processors to the nodes. */
+  static Producers startPaced(MqClient client, String topic, int count) {
+    return start(client, topic, count, Duration.ofMillis(20));
+  }
+
+  private static Producers start(MqClient client, String topic, int count, Duration pause) {
+    Producers producers = new Producers(pause);
     for (int producer = 1; producer <= count; producer++) {
       int number = producer;
       MqSession session = client.session();
@@ -49,6 +62,7 @@ final class Producers {
             refused.add(message + ": " + refusal.code() + " " + refusal.detail());
         case Outcome.Unknown<Boolean> ignored -> unknown.add(message);
       }
+      LockSupport.parkNanos(pause.toNanos());
     }
   }
 

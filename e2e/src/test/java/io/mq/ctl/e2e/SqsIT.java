@@ -1,15 +1,11 @@
 package io.mq.ctl.e2e;
 
-import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.chaos.events.FaultOutcome;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,15 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.core.SdkBytes;
-import software.amazon.awssdk.services.sqs.SqsClient;
 import software.amazon.awssdk.services.sqs.model.Message;
 import software.amazon.awssdk.services.sqs.model.MessageAttributeValue;
 import software.amazon.awssdk.services.sqs.model.QueueAttributeName;
@@ -39,41 +30,7 @@ import software.amazon.awssdk.services.sqs.model.SendMessageResponse;
 
 /** Unmodified AWS SDKs at the one address that all nodes share. */
 @Timeout(600)
-class SqsIT {
-
-  private static final Path SCRIPTS = Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e");
-
-  private static Tool mqctl;
-  private static String endpoint;
-  private static SqsClient sqs;
-
-  @BeforeAll
-  static void start() throws Exception {
-    mqctl = new Tool();
-    mqctl.run("cluster up -n 3 --name demo").done();
-    endpoint = "http://127.0.0.1:" + mqctl.written("demo").number("sharedPort");
-    sqs = SqsClients.client(endpoint);
-  }
-
-  @AfterEach
-  void deleteQueues() {
-    sqs.listQueues().queueUrls().forEach(url -> sqs.deleteQueue(queue -> queue.queueUrl(url)));
-  }
-
-  @AfterAll
-  static void stop() throws Exception {
-    sqs.close();
-    mqctl.close();
-  }
-
-  private static String create(String name, Map<QueueAttributeName, String> attributes) {
-    return create(sqs, name, attributes);
-  }
-
-  private static String create(
-      SqsClient client, String name, Map<QueueAttributeName, String> attributes) {
-    return client.createQueue(queue -> queue.queueName(name).attributes(attributes)).queueUrl();
-  }
+class SqsIT extends SqsFixture {
 
   private List<Message> receive(String queue) {
     return sqs.receiveMessage(receive ->
@@ -210,95 +167,11 @@ class SqsIT {
   }
 
   @Test
-  @Tag("soak")
-  @Tag("long")
-  void given_the_leader_killed_every_five_seconds_for_two_minutes_then_no_sdk_notices()
-      throws Exception {
-    assertKillsGoUnnoticed(sdks(sqs, endpoint), 24, Duration.ofSeconds(4));
-  }
-
-  /** The control experiment: the same clients notice what the cluster hides from them. */
-  @Test
-  @Tag("soak")
-  @Tag("extras")
-  @Timeout(900)
-  void given_an_emulator_killed_as_often_then_the_sdks_notice() throws Exception {
-    Path example = Tool.root().resolve("examples/systems/sqs");
-    assumeTrue(Files.exists(example.resolve("lib")), "no ElasticMQ");
-    try (Tool tool = new Tool()) {
-      tool.run("cluster up -f " + example.resolve("cluster.yaml")).done();
-      String url = tool.clientUrls("sqs").getFirst();
-      try (SqsClient emulator = SqsClients.client(url)) {
-        SqsClients clients = sdks(emulator, url);
-
-        killLeaders(tool, clients, 24, Duration.ofSeconds(4));
-
-        assertNotEquals(Set.of(), clients.failures());
-      }
-    }
-  }
-
-  @Test
   void given_the_leader_killed_four_times_then_groups_stay_in_order() throws Exception {
     String orders = create("orders.fifo", Map.of(QueueAttributeName.FIFO_QUEUE, "true"));
     SqsClients clients = new SqsClients(sqs, orders, null);
     clients.start(4);
     assertKillsGoUnnoticed(clients, 4, Duration.ZERO);
     assertEquals(Set.of(), clients.outOfOrder());
-  }
-
-  /** Starts clients with the SDKs for Java, Python and, if it is installed, JavaScript. */
-  private static SqsClients sdks(SqsClient client, String url)
-      throws IOException, InterruptedException {
-    RequiredProgram.requirePythonModule("/usr/bin/python3", "boto3");
-    String dead = create(client, "dead", Map.of());
-    String policy =
-        "{\"deadLetterTargetArn\":\"arn:aws:sqs:us-east-1:000000000000:dead\","
-            + "\"maxReceiveCount\":3}";
-    String orders = create(client, "orders", Map.of(QueueAttributeName.REDRIVE_POLICY, policy));
-    SqsClients clients = new SqsClients(client, orders, dead);
-    clients.start(2);
-    clients.start(
-        new ProcessBuilder(
-            "/usr/bin/python3", SCRIPTS.resolve("sqs-clients.py").toString(), url, orders, dead));
-    Path modules = Tool.root().resolve("target/npm/node_modules");
-    if (Files.exists(modules.resolve("sqs-consumer"))) {
-      String script = SCRIPTS.resolve("sqs-clients.cjs").toString();
-      ProcessBuilder node = new ProcessBuilder("node", script, url, orders, dead);
-      node.environment().put("NODE_PATH", modules.toString());
-      node.environment().put("NODE_NO_WARNINGS", "1");
-      clients.start(node);
-    }
-    return clients;
-  }
-
-  private static void assertKillsGoUnnoticed(SqsClients clients, int kills, Duration minPause)
-      throws Exception {
-    killLeaders(mqctl, clients, kills, minPause);
-    assertEquals(Set.of(), clients.failures(), "the SDKs hide all failovers");
-    assertEquals(Set.of(), clients.missing());
-    assertEquals(List.of(), clients.processedTwice());
-  }
-
-  private static void killLeaders(Tool tool, SqsClients clients, int times, Duration minPause)
-      throws Exception {
-    try {
-      waitFor("all SDKs send").until(clients::haveAllSent);
-      for (int kill = 1; kill <= times; kill++) {
-        long begun = System.nanoTime();
-        int before = clients.sentCount();
-        waitFor("100 messages before kill " + kill)
-            .until(() ->
-                clients.sentCount() > before + 100
-                    && System.nanoTime() - begun > minPause.toNanos());
-        tool.run("kill-leader").done();
-        tool.run("start all").done();
-      }
-      // Longer than the visibility timeout, for messages whose response was lost.
-      clients.finish(Duration.ofMinutes(2));
-      System.out.println(times + " leaders killed under SQS clients; " + clients.summary());
-    } finally {
-      clients.stop();
-    }
   }
 }

@@ -1,9 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,8 +9,8 @@ import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.client.MqClient;
+import io.mq.shared.client.Outcome;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
@@ -20,10 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -47,7 +44,7 @@ class TlsIT {
 
   @BeforeEach
   void open() throws IOException {
-    mqctl = new Tool();
+    mqctl = Tool.embedded();
   }
 
   @AfterEach
@@ -60,26 +57,13 @@ class TlsIT {
   }
 
   private ClusterState state() {
-    return folder().read().orElseThrow();
+    return mqctl.saved("default");
   }
 
-  /** On a busy machine, the handshake alone may outlast the timeout of one request. */
-  private AdminState state(String node) {
+  private AdminState state(String node) throws IOException {
     try (AdminClient admin = new AdminClient(state())) {
-      NodeRecord asked = state().node(NodeId.parse(node).orElseThrow());
-      return waitFor("an answer of " + node)
-          .ignoreExceptionsInstanceOf(IOException.class)
-          .until(() -> admin.state(asked), Objects::nonNull);
+      return admin.state(state().node(NodeId.parse(node).orElseThrow()));
     }
-  }
-
-  /** Repeats a command that fails if the nodes do not answer in time. */
-  private Tool.Ended awaitSuccess(String command) {
-    return waitFor(command).until(() -> mqctl.run(command), ended -> ended.status() == 0);
-  }
-
-  private MqClient client() {
-    return new MqClient(state().clientUrls(), state().clientSettings().withDeadlineMillis(120_000));
   }
 
   /** Runs a script in the cluster's folder {@code tls}. */
@@ -101,20 +85,20 @@ class TlsIT {
             """
             nodes: 3
             tls: mutual
-            topics: [t]
-            timing: {electionMinMillis: 5000, electionMaxMillis: 6000}
+            timing: {electionMinMillis: 590000, electionMaxMillis: 600000}
             """);
-    mqctl.run("cluster up -f " + file).done();
+    mqctl.run("cluster up --no-wait -f " + file).done();
+    mqctl.elect("n1");
+    mqctl.run("topic create t").done();
     mqctl.run("tls issue shop").done();
     // Python verifies like this from 3.13 on.
     shell("openssl verify -x509_strict -CAfile ca.pem n1.pem clients/shop.pem").done();
     assertTrue(mqctl.run("cluster export").done().contains("tls: mutual"));
     useAFollower();
-    List<Long> pids = mqctl.pids("default");
     AdminState before = state("n1");
 
-    try (MqClient client = client()) {
-      Producers producers = Producers.start(client, "t", 4);
+    try (MqClient client = mqctl.client("default")) {
+      Producers producers = Producers.startPaced(client, "t", 4);
       producers.awaitMorePuts(50);
       mqctl.run("tls rotate --ca").done();
       producers.awaitMorePuts(50);
@@ -125,7 +109,7 @@ class TlsIT {
     }
 
     AdminState after = state("n1");
-    assertEquals(pids, mqctl.pids("default"));
+    assertEquals(before.startedAt(), after.startedAt());
     assertEquals(before.term(), after.term());
     assertNotEquals(before.tls().orElseThrow().issuer(), after.tls().orElseThrow().issuer());
     assertEquals(
@@ -139,7 +123,7 @@ class TlsIT {
 
   /** A follower redirects curl and forwards the requests of boto3. */
   private void useAFollower() throws Exception {
-    String follower = awaitSuccess("select followers").done().split("\\s+")[0];
+    String follower = mqctl.run("select followers").done().split("\\s+")[0];
     String url = state().node(NodeId.parse(follower).orElseThrow()).clientUrl();
     String curl = "curl -fsSL --noproxy '*' --cacert ca.pem \"$1/v1/topics\"";
     assertNotEquals(0, shell(curl, url).status());
@@ -162,7 +146,7 @@ class TlsIT {
       throws Exception {
     RequiredProgram.find("openssl");
     mqctl.run("cluster up -n 1 --tls").done();
-    assertEquals("", awaitSuccess("status").err());
+    assertEquals("", mqctl.run("status").err());
     int serial = 0;
     for (String makeKey :
         List.of(
@@ -192,36 +176,14 @@ class TlsIT {
     assertWarns("n1.key is encrypted");
 
     mqctl.run("tls rotate").done();
-    assertEquals("", awaitSuccess("status").err());
+    assertEquals("", mqctl.run("status").err());
   }
 
   private void assertWarns(String text) {
-    Tool.Ended status = awaitSuccess("status");
+    Tool.Ended status = mqctl.run("status");
     assertTrue(status.err().contains(text), status::toString);
-    waitFor("the doctor's warning")
-        .until(() -> mqctl.run("doctor").out(), said -> said.contains(text));
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("share-7")
-  void a_cluster_moves_to_tls_and_back_under_load() throws Exception {
-    mqctl.run("cluster up").done();
-    mqctl.run("topic create t").done();
-    for (String change : List.of("enable --optional", "enable", "enable --optional", "disable")) {
-      try (MqClient client = client()) {
-        if (change.equals("disable")) {
-          client.setUrls(mqctl.clientUrls("default")); // Plain text.
-        }
-        Producers producers = Producers.start(client, "t", 2);
-        mqctl.run("tls " + change).done();
-        producers.awaitMorePuts(10);
-        producers.stop();
-        assertEquals(List.of(), producers.refusals());
-        assertEquals(List.of(), producers.unknowns());
-        producers.assertAllCameThrough(client, "t");
-      }
-    }
+    Tool.Ended doctor = mqctl.run("doctor");
+    assertTrue(doctor.out().contains(text), doctor::toString);
   }
 
   @Test
@@ -237,73 +199,28 @@ class TlsIT {
   }
 
   @Test
-  @Tag("soak")
-  @Tag("share-7")
-  void the_commands_of_the_manual_work() throws Exception {
-    try (ManualReader reader = new ManualReader()) {
-      String commands =
-          ManualReader.blocks("docs/operating/security.md", "sh").stream()
-              .filter(block -> block.contains("tls-guide"))
-              .findFirst()
-              .orElseThrow();
-
-      String out = reader.paste(commands);
-
-      assertTrue(out.contains("\"orders\""), out);
-      reader.assertNothingChanged();
-    }
-  }
-
-  /** Needs the right to capture packets. */
-  @Test
-  @Tag("soak")
-  @Tag("extras")
-  void a_capture_shows_messages_and_the_token_in_plain_text_and_nothing_with_tls()
-      throws Exception {
-    mqctl.run("cluster up").done();
+  void optional_tls_serves_both_kinds_of_clients_and_can_be_disabled_again() throws Exception {
+    mqctl.upWithoutTimeouts(3);
     mqctl.run("topic create t").done();
-    String plain = capturePuts();
-    assertTrue(plain.contains("confidential") && plain.contains(state().adminToken()));
+    mqctl.run("put t before").done();
 
-    mqctl.run("tls enable").done();
-    String secure = capturePuts();
+    mqctl.run("tls enable --optional").done();
 
-    assertTrue(secure.length() > 100 * "confidential".length(), "the puts were captured");
-    for (String text :
-        List.of("confidential", "HTTP/1.1", state().adminToken(), state().secret())) {
-      assertFalse(secure.contains(text));
+    for (String node : mqctl.nodes("default")) {
+      assertEquals("optional", state(node).tls().orElseThrow().mode(), node);
     }
-  }
+    assertTrue(state().clientUrls().getFirst().startsWith("https://"));
+    mqctl.run("put t secure").done();
+    try (MqClient plain = mqctl.client("default")) {
+      plain.setUrls(mqctl.clientUrls("default"));
+      assertEquals(new Outcome.Done<>(true), plain.session().put("t", "plain"));
+    }
 
-  /** Returns the packets of the nodes' own ports while a node reconnects and clients put. */
-  private String capturePuts() throws Exception {
-    List<String> ports = new ArrayList<>();
-    for (NodeRecord node : state().nodes()) {
-      ports.addAll(List.of("port " + node.port(), "port " + node.internalPort()));
+    mqctl.run("tls disable").done();
+
+    for (String node : mqctl.nodes("default")) {
+      assertEquals(Optional.empty(), state(node).tls(), node);
     }
-    Path packets = mqctl.state().resolve("packets");
-    Process tcpdump =
-        new ProcessBuilder(
-                RequiredProgram.find("tcpdump").toString(),
-                "-i",
-                "lo",
-                "--immediate-mode",
-                "-U",
-                "-w",
-                "-",
-                String.join(" or ", ports))
-            .redirectOutput(packets.toFile())
-            .start();
-    try {
-      String started = tcpdump.errorReader().readLine();
-      assertTrue(started.contains("listening on lo"), started);
-      mqctl.run("restart n1").done();
-      mqctl.run("confidential\n".repeat(100), "put", "t", "-").done();
-      mqctl.run("get t").done();
-    } finally {
-      tcpdump.destroy();
-      tcpdump.waitFor();
-    }
-    return Files.readString(packets, ISO_8859_1);
+    assertEquals("before\nsecure\nplain", mqctl.run("get t -n 9").done());
   }
 }

@@ -7,15 +7,12 @@ import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** More is put into three nodes with small heaps than these can hold. */
 @Timeout(600)
-@Tag("soak")
-@Tag("share-9")
-class LargeQueuesIT {
+class LargeQueuesSoak {
 
   private static final String TOPIC = "orders";
   private static final int MESSAGES = 280;

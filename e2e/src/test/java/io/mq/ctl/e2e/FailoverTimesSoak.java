@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -22,10 +21,8 @@ import org.junit.jupiter.api.Timeout;
  * acknowledgement of a put that was sent after it. Default timing, five nodes; {@code
  * -Dmq.failover.rounds=N} for another number of rounds.
  */
-@Tag("soak")
-@Tag("idle")
 @Timeout(300)
-class FailoverTimesIT {
+class FailoverTimesSoak {
 
   private static final int ROUNDS = Integer.getInteger("mq.failover.rounds", 6);
   private static final String TOPIC = "orders";

@@ -21,7 +21,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,10 +28,8 @@ import org.junit.jupiter.api.Timeout;
  * Millions of messages through three nodes with a heap of 256 MiB: what they keep on disk and in
  * memory stays bounded, and a restart afterwards is quick. Run by {@code mvn verify -Psoak}.
  */
-@Tag("soak")
-@Tag("idle")
 @Timeout(1800)
-class SoakIT {
+class SteadyLoadSoak {
 
   private static final String TOPIC = "soak";
   private static final int BATCH = 100;

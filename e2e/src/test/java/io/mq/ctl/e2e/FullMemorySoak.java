@@ -29,7 +29,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -37,10 +36,8 @@ import org.junit.jupiter.api.Timeout;
  * Fills three nodes that have 128 MiB of heap with each kind of state until it is refused. No node
  * may end, and the cluster must serve again when the state is gone.
  */
-@Tag("soak")
-@Tag("long")
 @Timeout(600)
-class FullMemoryIT {
+class FullMemorySoak {
 
   private static final int CLIENTS = 16;
   private static final int BATCH = 1_000;

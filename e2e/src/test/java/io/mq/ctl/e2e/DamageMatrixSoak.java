@@ -24,13 +24,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Every kind of file, damaged in every way, on one and on two of three real nodes. */
 @Timeout(1800)
-class DamageMatrixIT {
+class DamageMatrixSoak {
 
   private static final String TOPIC = "orders";
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -60,8 +59,6 @@ class DamageMatrixIT {
   private final List<String> put = new ArrayList<>();
 
   @Test
-  @Tag("soak")
-  @Tag("long")
   void damage_to_stopped_nodes_is_repaired_or_reported_and_loses_nothing() throws Exception {
     StringBuilder table =
         new StringBuilder("| file | damage | one node | two nodes |\n|---|---|---|---|\n");
@@ -91,8 +88,6 @@ class DamageMatrixIT {
   }
 
   @Test
-  @Tag("soak")
-  @Tag("share-9")
   void damage_to_all_files_of_two_running_nodes_is_repaired_without_a_restart() throws Exception {
     try (RealCluster cluster = filled()) {
       List<RealNode> victims = cluster.nodes().subList(0, 2);
@@ -190,7 +185,7 @@ class DamageMatrixIT {
           System.nanoTime() < deadline, () -> node.id() + " stays damaged\n" + cluster.logs());
       waitFor(node.id() + " reports a repair")
           .atMost(PATIENCE)
-          .until(() -> cluster.state(node).filter(DamageMatrixIT::isRepaired).isPresent());
+          .until(() -> cluster.state(node).filter(DamageMatrixSoak::isRepaired).isPresent());
     } while (node.inspect() != 0);
   }
 

@@ -22,17 +22,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Measures the latency, memory and CPU of many waiting consumers. */
-@Tag("soak")
-@Tag("idle")
 @Isolated
-class WaitingIT {
+class WaitingSoak {
 
   private static final String TOPIC = "jobs";
   private static final String JOB = "resize-image";

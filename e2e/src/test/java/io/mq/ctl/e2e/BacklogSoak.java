@@ -24,18 +24,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fills queues with backlogs far larger than the heap. Needs 35 GB of disk space. */
-@Tag("soak")
-@Tag("idle")
-@Tag("large-disk")
 @Timeout(1800)
-class BacklogIT {
+class BacklogSoak {
 
   private static final String TOPIC = "backlog";
   private static final int ROUNDS = 9;
@@ -118,7 +114,7 @@ class BacklogIT {
     File[] children = file.listFiles();
     return children == null
         ? file.length()
-        : Stream.of(children).mapToLong(BacklogIT::sizeOf).sum();
+        : Stream.of(children).mapToLong(BacklogSoak::sizeOf).sum();
   }
 
   private static double median(List<Double> values) {
