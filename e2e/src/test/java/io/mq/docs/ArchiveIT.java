@@ -27,7 +27,8 @@ class ArchiveIT {
     }
 
     // The launchers must not fall back on the JDK or the build that the tests use.
-    String setup = "unset JAVA_HOME MQ_JAVA_HOME MQ_JAVA_OPTS MQ_BUILT; PATH='" + broken + "':$PATH\n";
+    String setup =
+        "unset JAVA_HOME MQ_JAVA_HOME MQ_JAVA_OPTS MQ_BUILT; PATH='" + broken + "':$PATH\n";
 
     try (TerminalReader reader = new TerminalReader(home, setup)) {
       ReadmeTourTest.takeTheTour(reader, folder);

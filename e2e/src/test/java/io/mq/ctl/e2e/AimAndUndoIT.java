@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,10 +19,9 @@ class AimAndUndoIT {
 
   private Tool mqctl;
 
-  @BeforeEach
-  void start_three_nodes_of_which_n1_leads() throws Exception {
-    mqctl = new Tool();
-    script("cluster up -n 3 --election-timeout 10m --no-wait", "elect n1", "wait leader 2m");
+  private void start(Tool tool) {
+    mqctl = tool;
+    mqctl.upWithoutTimeouts(3);
   }
 
   @AfterEach
@@ -41,7 +39,8 @@ class AimAndUndoIT {
   }
 
   @Test
-  void repeated_faults_hit_other_nodes_and_one_command_undoes_them_all() {
+  void repeated_faults_hit_other_nodes_and_one_command_undoes_them_all() throws IOException {
+    start(Tool.embedded());
     String said =
         script(
             "block leader follower",
@@ -56,17 +55,21 @@ class AimAndUndoIT {
             "kill follower",
             "heal");
     assertTrue(said.contains("Blocked n1 <-> n2") && said.contains("Cut n3 | n2 | n1"), said);
-    waitFor("one node in each state").until(this::states, List.of("up", "paused", "down")::equals);
+    assertEquals(List.of("up", "paused", "down"), states());
 
     mqctl.run("heal --all").done();
 
-    waitFor("all nodes").until(this::states, List.of("up", "up", "up")::equals);
-    assertEquals("[]", mqctl.look("fault list -o json").done());
+    assertEquals(List.of("up", "up", "up"), states());
+    assertEquals("[]", mqctl.run("fault list -o json").done());
   }
 
   @Test
-  void nodes_come_back_by_themselves_unless_a_later_command_has_stopped_them() {
-    script("pause n1 --for 3s", "kill n1", "pause n2 --for 4s", "kill n3 --for 4s");
+  void nodes_come_back_by_themselves_unless_a_later_command_has_stopped_them() throws IOException {
+    start(new Tool());
+    script("pause n1 --for 60m", "kill n1");
+    waitFor("the end of the timer that the kill has cancelled")
+        .until(() -> ProcessHandle.allProcesses().noneMatch(this::isTimer));
+    script("pause n2 --for 1ms", "kill n3 --for 1ms");
 
     waitFor("n2 and n3 are back").until(() -> states().equals(List.of("down", "up", "up")));
 
@@ -77,7 +80,8 @@ class AimAndUndoIT {
   }
 
   @Test
-  void a_second_time_replaces_the_first_and_the_timeline_says_who_has_acted() {
+  void a_second_time_replaces_the_first_and_the_timeline_says_who_has_acted() throws IOException {
+    start(new Tool());
     script("kill n1", "expect fail elect n1", "power-loss n2 --for 60m", "kill all --for 1ms");
 
     waitFor("n2 and n3 are back").until(() -> states().equals(List.of("down", "up", "up")));
@@ -99,17 +103,19 @@ class AimAndUndoIT {
   }
 
   @Test
-  void status_marks_a_deposed_leader_and_no_leader_waits_for_followers_that_stop() {
-    script("isolate n1", "elect n2", "when --timeout 2m 'leader(n2)'");
-    waitFor("both leaders in one status")
-        .until(
-            () -> mqctl.run("status").out(),
-            it -> it.matches("(?s).*n1 +up +deposed .*n2 +up +leader .*"));
-    assertFalse(mqctl.look("status -o json").done().contains("deposed"));
+  void status_marks_a_deposed_leader_and_no_leader_waits_for_followers_that_stop()
+      throws IOException {
+    start(Tool.embedded());
+    script("isolate n1");
+    String next = mqctl.electOneOf("n2", "n3");
+
+    String status = mqctl.run("status").done();
+    assertTrue(status.matches("(?s).*n1 +up +deposed .*" + next + " +up +leader .*"), status);
+    assertFalse(mqctl.run("status -o json").done().contains("deposed"));
 
     mqctl.run("cluster down").done();
 
-    for (String node : List.of("n1", "n2")) {
+    for (String node : List.of("n1", next)) {
       assertTrue(mqctl.run("logs -n 1 " + node).done().endsWith("stopped"), node);
     }
   }

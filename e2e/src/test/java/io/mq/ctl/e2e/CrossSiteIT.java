@@ -73,7 +73,7 @@ class CrossSiteIT {
         });
     site.start();
     int sitePort = site.getAddress().getPort();
-    try (Tool mqctl = new Tool();
+    try (Tool mqctl = Tool.embedded();
         Browser page = Browser.open("http://localhost:" + sitePort + "/", 800, 600)) {
       mqctl.run("cluster up -n 1").done();
       mqctl.run("topic create t").done();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes whose logs have the same terms but other commands, and an operator who mends that. */
+/** Nodes whose logs have the same terms but other commands, and an operator who mends that. */
 @Timeout(600)
 class DivergenceIT {
 
@@ -23,7 +23,7 @@ class DivergenceIT {
 
   @Test
   void an_outvoted_node_keeps_its_messages_and_stays_out_until_it_rejoins() throws Exception {
-    try (Tool mqctl = new Tool()) {
+    try (Tool mqctl = Tool.embedded()) {
       mqctl.run("cluster up -f " + cluster("common", "common", "odd-one-out")).done();
       awaitStatus(mqctl, "n3 has diverged: the queues of n3 at entry");
       mqctl.run("put t later").done();
@@ -59,7 +59,7 @@ class DivergenceIT {
 
   @Test
   void two_nodes_that_differ_serve_nothing_until_one_rejoins() throws Exception {
-    try (Tool mqctl = new Tool()) {
+    try (Tool mqctl = Tool.embedded()) {
       mqctl.run("cluster up -f " + cluster("right", "the-wrong-one")).done();
       awaitStatus(mqctl, "n1 has diverged");
       awaitStatus(mqctl, "n2 has diverged");

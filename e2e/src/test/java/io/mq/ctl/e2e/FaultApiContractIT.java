@@ -32,7 +32,7 @@ class FaultApiContractIT {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void faults_are_added_renewed_counted_and_cleared_one_by_one(boolean isProxied) throws Exception {
-    try (Tool mqctl = new Tool()) {
+    try (Tool mqctl = Tool.embedded()) {
       mqctl
           .run("cluster up --name both " + (isProxied ? "-f " + Tool.naiveProgram() : "-n 2"))
           .done();
@@ -67,15 +67,15 @@ class FaultApiContractIT {
         assertThrows(
             IOException.class,
             () -> admin.addFaults(node, List.of(delay, block.between(List.of(new NodeId(9))))));
-        assertEquals(List.of("f2", "f3"), awaitIds(() -> admin.faults(node)));
+        assertEquals(List.of("f2", "f3"), ids(admin.faults(node)));
 
         assertEquals(List.of("f2", "f3"), ids(admin.clearFaults(node)));
-        assertEquals(List.of(), awaitIds(() -> admin.faults(node)));
+        assertEquals(List.of(), ids(admin.faults(node)));
       }
     }
   }
 
-  /** Reads and renewals time out after a second, because their callers repeat them. */
+  /** Renewals time out after a second, because their callers repeat them. */
   private static List<String> awaitIds(Callable<List<FaultView>> request) {
     return ids(
         waitFor("an answer").ignoreException(NoResponseException.class).until(request, _ -> true));

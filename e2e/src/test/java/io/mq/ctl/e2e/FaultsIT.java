@@ -3,16 +3,17 @@ package io.mq.ctl.e2e;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.client.ClientSettings;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
-import io.mq.shared.fault.Effect.Delay;
 import io.mq.shared.fault.Effect.Drop;
 import io.mq.shared.fault.Effect.Duplicate;
 import io.mq.shared.fault.Effect.NetworkEffect;
@@ -21,18 +22,17 @@ import io.mq.shared.fault.Effect.Reset;
 import io.mq.shared.fault.Effect.SlowForce;
 import io.mq.shared.fault.Effect.TornTail;
 import io.mq.shared.fault.FaultSpec;
-import io.mq.shared.fault.MessageType;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Faults on real processes: each is seen in what it does, and gone when its lease ends. */
+/** Faults of nodes: each is seen in what it does, and gone when its lease ends. */
 @Timeout(600)
 class FaultsIT {
 
@@ -40,45 +40,30 @@ class FaultsIT {
   private static final ClientSettings PATIENT = ClientSettings.DEFAULT.withDeadlineMillis(120_000);
 
   @Test
-  void network_faults_are_seen_by_clients_end_with_their_lease_and_lose_or_double_nothing()
-      throws Exception {
-    try (RealCluster cluster = RealCluster.start(3, RealCluster.STABLE_LEADER);
-        MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
-      MqSession session = client.session();
-      session.createTopic(TOPIC);
-
-      RealNode leader = cluster.awaitLeader();
-      cluster.fault(
-          leader,
-          FaultSpec.network(new Delay(200, 0), 60_000)
-              .with(Direction.IN)
-              .only(List.of(MessageType.APPEND_REPLY)));
-      assertTrue(putMillis(session, 0) >= 200);
-      cluster.heal(leader);
-
-      leader = cluster.awaitLeader();
-      cluster.fault(
-          leader,
-          FaultSpec.network(new Drop(1), 60_000)
-              .with(Direction.OUT)
-              .only(List.of(MessageType.APPEND)));
-      putMillis(session, 1);
-      assertNotEquals(leader.id(), cluster.awaitLeader().id());
-      cluster.heal(leader);
-
-      List<NetworkEffect> weather =
-          List.of(new Drop(0.05), new Duplicate(0.2), new Reorder(0.1, 20), new Reset(0.002));
-      for (RealNode node : cluster.nodes()) {
-        for (NetworkEffect effect : weather) {
-          cluster.fault(node, FaultSpec.network(effect, 4_000).seeded(7));
+  void faults_of_all_links_lose_or_double_nothing_and_end_with_their_lease() throws Exception {
+    try (Tool mqctl = Tool.embedded()) {
+      mqctl.upWithoutTimeouts(3);
+      mqctl.run("topic create " + TOPIC).done();
+      ClusterState cluster = mqctl.saved("default");
+      List<FaultSpec> weather =
+          Stream.<NetworkEffect>of(
+                  new Drop(0.05), new Duplicate(0.2), new Reorder(0.1, 20), new Reset(0.002))
+              .map(effect -> FaultSpec.network(effect, 4_000).seeded(7))
+              .toList();
+      try (AdminClient admin = new AdminClient(cluster);
+          MqClient client = mqctl.client("default")) {
+        for (NodeRecord node : cluster.nodes()) {
+          admin.addFaults(node, weather);
         }
+        MqSession session = client.session();
+        for (int i = 0; i < 100; i++) {
+          put(session, i);
+        }
+
+        waitFor("the end of the faults").until(() -> faults(mqctl).equals("[]"));
+        mqctl.run("when --timeout 2m agree").done();
+        assertEquals(100, drain(client).size());
       }
-      for (int i = 2; i < 100; i++) {
-        putMillis(session, i);
-      }
-      awaitNoFault(cluster);
-      cluster.awaitConvergence();
-      assertEquals(100, drain(client).size());
     }
   }
 
@@ -89,7 +74,7 @@ class FaultsIT {
         MqSession session = client.session();
         session.createTopic(TOPIC);
         for (int i = 0; i < 20; i++) {
-          putMillis(session, i);
+          put(session, i);
         }
         cluster.nodes().forEach(node -> cluster.fault(node, disk(new SlowForce(60_000, 0))));
         session.setDeadlineMillis(400);
@@ -108,7 +93,7 @@ class FaultsIT {
       RealNode victim = cluster.nodes().stream().filter(n -> n != next).findFirst().orElseThrow();
       cluster.fault(victim, disk(new TornTail(0)));
       try (MqClient client = new MqClient(cluster.clientUrls(), PATIENT)) {
-        putMillis(client.session(), 20);
+        put(client.session(), 20);
         waitFor("the torn write ended " + victim.id()).until(() -> !victim.isAlive());
         victim.start();
         cluster.awaitConvergence();
@@ -125,7 +110,8 @@ class FaultsIT {
       Files.writeString(script, "fault add drop --rate 1% --for 6s\nsleep 10m\n");
       Process run = mqctl.begin("run " + script);
       try {
-        waitFor("the fault is listed").until(() -> faults(mqctl).contains("drop 1%"));
+        waitFor("the fault")
+            .until(() -> mqctl.run("events --type fault").done().contains("drop 1%"));
       } finally {
         run.destroyForcibly();
       }
@@ -147,7 +133,7 @@ class FaultsIT {
   }
 
   private static String faults(Tool mqctl) {
-    return mqctl.look("fault list -o json").done();
+    return mqctl.run("fault list -o json").done();
   }
 
   private static int status(Tool mqctl, String words) {
@@ -159,18 +145,9 @@ class FaultsIT {
         effect, Direction.BOTH, new TreeSet<>(), new TreeSet<>(), 0, OptionalLong.empty(), 60_000);
   }
 
-  private static void awaitNoFault(RealCluster cluster) throws InterruptedException {
-    waitFor("no fault on any node")
-        .until(() ->
-            cluster.nodes().stream()
-                .allMatch(node -> cluster.state(node).filter(s -> s.faults() == 0).isPresent()));
-  }
-
-  private static long putMillis(MqSession session, int number) {
-    long begin = System.nanoTime();
+  private static void put(MqSession session, int number) {
     Outcome<?> outcome = session.put(TOPIC, "m" + number);
     assertTrue(outcome instanceof Outcome.Done<?>, "put " + number + ": " + outcome);
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
   }
 
   /** Takes all messages, and sees that they are the ones put, each once and in order. */

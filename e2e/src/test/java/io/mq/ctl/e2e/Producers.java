@@ -38,7 +38,7 @@ final class Producers {
 
   /** Starts producers that pause after each put, and so leave the processors to the nodes. */
   static Producers startPaced(MqClient client, String topic, int count) {
-    return start(client, topic, count, Duration.ofMillis(20));
+    return start(client, topic, count, Duration.ofMillis(50));
   }
 
   private static Producers start(MqClient client, String topic, int count, Duration pause) {

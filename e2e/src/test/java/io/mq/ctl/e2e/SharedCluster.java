@@ -1,6 +1,8 @@
 package io.mq.ctl.e2e;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -10,8 +12,16 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Three mqnodes that the tests of one JVM use in turns, because starting nodes costs more than most
  * tests. Each test finds all nodes running, with a leader and without faults or topics. A test that
  * changes the members or damages a disk needs a cluster of its own, and so does a concurrent one.
+ * One that needs no process is cheaper with {@link Tool#embedded}.
  */
 final class SharedCluster implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
+
+  /**
+   * Load causes no election with these timeouts. A killed leader is still replaced at once, because
+   * its connections close; one that is paused or cut off is replaced after some seconds.
+   */
+  private static final String SETTINGS =
+      "{name: default, nodes: 3, timing: {electionMinMillis: 3000, electionMaxMillis: 4000}}";
 
   /** Outlives the classes. JUnit closes it after the last one. */
   private static final class Nodes implements AutoCloseable {
@@ -44,7 +54,10 @@ final class SharedCluster implements BeforeAllCallback, AfterEachCallback, After
     user = Thread.currentThread();
     if (nodes.mqctl == null) {
       nodes.mqctl = new Tool();
-      nodes.mqctl.run("cluster up -n 3").done();
+      Path file = Files.writeString(nodes.mqctl.state().resolve("shared.yaml"), SETTINGS);
+      nodes.mqctl.run("cluster up --no-wait -f " + file).done();
+      nodes.mqctl.run("elect n1").done(); // Sooner than a timeout.
+      nodes.mqctl.run("wait leader 2m").done();
       return nodes.mqctl;
     }
     Tool mqctl = nodes.mqctl;

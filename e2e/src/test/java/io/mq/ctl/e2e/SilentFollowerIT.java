@@ -46,8 +46,8 @@ class SilentFollowerIT {
       // mqctl pause would let the node close its connections first.
       mqctl.shell(mqctl.state(), "kill -STOP " + pid).done();
 
-      // That is many election timeouts, but the idle connection would last for 15 seconds.
-      assertEquals(1, mqctl.run("get t --wait 6s --timeout 1m").status());
+      // That is two election timeouts, but the idle connection would last for 15 seconds.
+      assertEquals(1, mqctl.run("get t --wait 9s --timeout 1m").status());
       mqctl.run("put t a --timeout 1m").done();
       assertEquals("a", mqctl.run("get t --timeout 1m").done());
     }

@@ -24,7 +24,7 @@ class TimelineIT {
 
   @Test
   void a_stopped_cluster_tells_its_story_and_shows_its_logs() throws Exception {
-    try (Tool mqctl = new Tool()) {
+    try (Tool mqctl = Tool.embedded()) {
       String script =
           """
           cluster up -n 3 --election-timeout 1m --no-wait
@@ -64,7 +64,7 @@ class TimelineIT {
 
   @Test
   void a_script_that_fails_keeps_the_events_and_logs_of_its_temporary_cluster() throws Exception {
-    try (Tool mqctl = new Tool()) {
+    try (Tool mqctl = Tool.embedded()) {
       Ended ended = mqctl.run("cluster up -n 1 --temporary\nkill n1\nkill n1\n", "run", "-");
 
       assertEquals(1, ended.status(), ended.toString());

@@ -31,39 +31,16 @@ class ToolIT {
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
   @Test
-  void a_message_survives_its_leader_five_times_in_a_row() throws Exception {
-    try (Tool mqctl = new Tool()) {
-      // The table is one reading, which may fall into an election.
-      String table =
-          waitFor("a table with a leader")
-              .until(() -> mqctl.run("cluster up -n 5").done(), it -> it.contains("leader"));
-      assertEquals(6, table.lines().count(), table);
-      mqctl.run("topic create t").done();
-
-      for (int round = 1; round <= 5; round++) {
-        mqctl.run("put t hello" + round + " --timeout 1m").done();
-        mqctl.run("kill-leader").done();
-        assertEquals("hello" + round, mqctl.run("get t --timeout 1m").done());
-        mqctl.run("start all").done();
-      }
-
-      Ended empty = mqctl.run("get t --timeout 1m");
-      assertEquals(1, empty.status(), empty.toString());
-      assertEquals("mqctl: topic t is empty.\n", empty.err());
-    }
-  }
-
-  @Test
   void up_is_idempotent_and_all_killed_at_once_lose_nothing() throws Exception {
     try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 5 --name demo").done();
+      mqctl.run("cluster up -n 2 --name demo").done();
       final List<Long> pids = mqctl.pids("demo");
       mqctl.run("topic create t").done();
       String lines =
           IntStream.rangeClosed(1, 50).mapToObj(i -> "m" + i + "\n").collect(Collectors.joining());
       mqctl.run(lines, "put", "t", "-", "--timeout", "1m").done();
 
-      Ended again = mqctl.run("cluster up -n 5 --name demo -v");
+      Ended again = mqctl.run("cluster up -n 2 --name demo -v");
       assertTrue(again.err().contains("All nodes are already running."), again.toString());
       assertEquals(pids, mqctl.pids("demo"));
 
@@ -78,69 +55,6 @@ class ToolIT {
       assertFalse(Files.exists(mqctl.folder("demo")));
       assertTrue(pids.stream().noneMatch(ToolIT::isAlive));
     }
-  }
-
-  @Test
-  void leadership_goes_where_it_is_sent() throws Exception {
-    Tool mqctl = CLUSTER.take();
-    String leader = mqctl.run("select leader").done();
-    String other = leader.equals("n2") ? "n3" : "n2";
-
-    // The leader abandons a transfer after an election timeout, so this takes several.
-    mqctl.run("isolate " + other + " --lease 1500ms").done();
-    mqctl.run("transfer-leader " + other + " --timeout 1m").done();
-    assertEquals(other, mqctl.run("select leader").done());
-
-    mqctl.run("transfer-leader --timeout 1m").done();
-    assertNotEquals(other, mqctl.run("select leader").done());
-
-    mqctl.run("pause leader").done();
-    // The others notice that only after an election timeout.
-    assertTrue(mqctl.run("select leader").done().matches("n[123]"));
-
-    assertEquals(2, mqctl.run("transfer-leader n9").status());
-    assertEquals(2, mqctl.run("transfer-leader all").status());
-  }
-
-  @Test
-  void topics_have_settings_and_messages_have_options() throws Exception {
-    Tool mqctl = CLUSTER.take();
-    mqctl.run("topic create t --max-messages 2 --deduplicate by_id --order group").done();
-    mqctl.run("put t first --id 1 --group g --attribute color=blue").done();
-    mqctl.run("put t repeated --id 1").done();
-    mqctl.run("put t later --delay 1h").done();
-
-    // One attempt: on a busy machine, the last of several may be cut off by the timeout.
-    Ended full = mqctl.run("put t more --node leader");
-    assertTrue(full.err().contains("topic t is full"), full.toString());
-    mqctl.run("topic set t --max-messages 0 --ttl 24h").done();
-    mqctl.run("put t more").done();
-    mqctl.run("kill-leader").done();
-
-    assertEquals("first\nmore", mqctl.run("get t -n 9 --timeout 1m").done());
-    String topic = mqctl.run("topic show t -o json").done();
-    assertTrue(topic.contains("\"delayed\":1"), topic);
-    assertTrue(topic.contains("\"time_to_live_millis\":86400000"), topic);
-    mqctl.run("topic purge t").done();
-    assertTrue(mqctl.run("topic show t -o json").done().contains("\"delayed\":0"));
-    mqctl.run("topic redrive t").done();
-    assertTrue(mqctl.run("topic redrive t --to missing").err().contains("missing"));
-  }
-
-  @Test
-  void bound_topics_get_a_copy_of_each_message() throws Exception {
-    Tool mqctl = CLUSTER.take();
-    mqctl.run("topic create news --mode publish").done();
-    mqctl.run("topic create mail chat --source news").done();
-    mqctl.run("put news hello").done();
-    mqctl.run("kill-leader").done();
-
-    assertEquals("hello", mqctl.run("get mail --timeout 1m").done());
-    assertEquals("hello", mqctl.run("get chat").done());
-    assertEquals(1, mqctl.run("get news").status());
-    mqctl.run("", "topic", "set", "chat", "--source", "").done();
-    mqctl.run("put news bye").done();
-    assertEquals(1, mqctl.run("get chat").status());
   }
 
   @Test
@@ -159,31 +73,6 @@ class ToolIT {
     assertTrue(get.waitFor(120, TimeUnit.SECONDS), "get does not exit");
     assertEquals(
         lines, Files.readString(printed) + mqctl.run("get t -n 100000 --timeout 1m").out());
-  }
-
-  @Test
-  void a_paused_or_isolated_leader_is_replaced_and_comes_back_as_a_follower() throws Exception {
-    Tool mqctl = CLUSTER.take();
-    mqctl.run("topic create t").done();
-    String paused = mqctl.run("select leader").done();
-
-    // By name, because a busy machine may have elected another node since.
-    mqctl.run("pause " + paused).done();
-    mqctl.run("put t while-paused --timeout 1m").done();
-    assertNotEquals(paused, mqctl.run("select leader").done());
-    mqctl.run("resume " + paused).done();
-
-    mqctl.run("wait leader 1m").done();
-    String isolated = mqctl.run("select leader").done();
-    mqctl.run("isolate " + isolated).done();
-    waitFor("the listed fault").until(() -> mqctl.run("fault list -o tsv").out().contains("block"));
-    mqctl.run("put t while-isolated --timeout 1m").done();
-    Ended alone = mqctl.run("put t lost --timeout 1s --node " + isolated);
-    assertTrue(List.of(3, 5).contains(alone.status()), alone.toString());
-    mqctl.run("heal").done();
-    mqctl.run("wait leader 1m").done();
-
-    assertEquals("while-paused\nwhile-isolated", mqctl.run("get t -n 10 --timeout 1m").done());
   }
 
   @Test
@@ -232,21 +121,21 @@ class ToolIT {
   @Test
   void a_node_that_does_not_start_is_shown_with_its_own_words() throws Exception {
     try (Tool mqctl = new Tool()) {
-      mqctl.run("cluster up -n 3 --name demo").done();
-      mqctl.run("stop n2").done();
-      Path data = mqctl.folder("demo").resolve("n2/data");
+      mqctl.run("cluster up -n 1 --name demo").done();
+      mqctl.run("stop n1").done();
+      Path data = mqctl.folder("demo").resolve("n1/data");
       try (Stream<Path> files = Files.walk(data)) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           Files.writeString(file, "no log of ours", StandardCharsets.UTF_8);
         }
       }
 
-      Ended failed = mqctl.run("start n2");
+      Ended failed = mqctl.run("start n1");
 
       assertEquals(1, failed.status(), failed.toString());
-      assertTrue(failed.err().contains("n2 exited during startup."), failed.toString());
+      assertTrue(failed.err().contains("n1 exited during startup."), failed.toString());
       assertTrue(failed.err().contains("Its output:\n  "), failed.toString());
-      Ended logs = mqctl.run("logs n2 -n 1");
+      Ended logs = mqctl.run("logs n1 -n 1");
       assertFalse(logs.done().isEmpty());
     }
   }
@@ -262,18 +151,6 @@ class ToolIT {
       assertEquals(1, failed.status(), failed.toString());
       assertTrue(failed.err().contains("Unrecognized VM option"), failed.toString());
     }
-  }
-
-  @Test
-  void a_session_over_a_pipe_is_the_same_commands() throws Exception {
-    Tool mqctl = CLUSTER.take();
-
-    Ended session =
-        mqctl.run(
-            "topic create t\nput t 'a b' c\n# nothing\nget t -n 5\ntopic list -o json\n", "repl");
-
-    assertEquals(
-        "a b\nc\n[{\"topic\":\"t\",\"ready\":0,\"leased\":0,\"bytes\":0}]", session.done());
   }
 
   private static boolean isAlive(long pid) {

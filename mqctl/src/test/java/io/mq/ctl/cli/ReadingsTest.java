@@ -134,6 +134,15 @@ class ReadingsTest extends CommandLineFixture {
   }
 
   @Test
+  void so_does_the_selector_leader() {
+    isCandidate = true;
+
+    assertEquals(0, mqctl("select", "leader"), err::toString);
+
+    assertEquals("n1", out.toString().strip());
+  }
+
+  @Test
   void an_election_is_expected_only_of_a_majority_that_runs_and_is_not_kept_apart() {
     assertTrue(hasMajority(Map.of(N1, isolated())));
     assertFalse(hasMajority(Map.of(N1, isolated(), N2, isolated())));

@@ -71,6 +71,8 @@ public final class EmbeddedHost implements Host, NodeRunner {
     if (!environment.containsKey(VARIABLE) || !state.runsMqnode()) {
       return PROCESSES.start(folder, state, node, environment);
     }
+    // mqctl would take an earlier process that has not been reaped yet for this node.
+    var _ = folder.nodeFolder(node.id()).resolve("pid").toFile().delete();
     NodeProgram program = new NodeProgram.Mqnode(Path.of("mqnode"), environment);
     folder.tls().prepare(state, node);
     List<String> command = program.command(folder, state, node);
