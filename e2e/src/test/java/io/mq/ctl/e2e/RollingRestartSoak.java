@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A cluster is renewed node by node under load, and its clients hardly notice. */
-class RollingRestartIT {
+class RollingRestartSoak {
 
   private static final int CLIENTS = 4;
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three nodes that shorten their logs often, and a follower that was away too long for the log. */
 @Timeout(600)
-class RejoinBySnapshotIT {
+class RejoinBySnapshotSoak {
 
   private static final String TOPIC = "orders";
   private static final ClientSettings PATIENT =

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Five nodes, eight clients that put, and nodes that die of SIGKILL meanwhile. */
 @Timeout(600)
-class KillsUnderLoadIT extends FiveNodesUnderLoad {
+class KillsUnderLoadSoak extends FiveNodesUnderLoad {
 
   @Test
   void given_the_leader_killed_five_times_then_each_put_comes_out_once_and_in_order()

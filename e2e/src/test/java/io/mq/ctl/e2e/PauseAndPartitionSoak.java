@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Leaders that hang or are cut off while clients put: nothing is lost, nothing is doubled. */
 @Timeout(600)
-class PauseAndPartitionIT extends FiveNodesUnderLoad {
+class PauseAndPartitionSoak extends FiveNodesUnderLoad {
 
   @Test
   void given_a_leader_paused_and_resumed_then_it_follows_and_nothing_is_lost() throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What each port exposes, and how a node shuts down. */
 @Timeout(600)
-class PortsIT {
+class PortsSoak {
 
   private static RealCluster cluster;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three nodes, one of whose files is damaged while it is down, as by {@code dd}. */
 @Timeout(600)
-class DamagedDiskIT {
+class DamagedDiskSoak {
 
   private static final String TOPIC = "orders";
   private static final ClientSettings PATIENT =

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two consumer loops work while the leader is killed, paused and cut off. */
-class ConsumerFaultsIT {
+class ConsumerFaultsSoak {
 
   @RegisterExtension static final SharedCluster CLUSTER = new SharedCluster();
 
