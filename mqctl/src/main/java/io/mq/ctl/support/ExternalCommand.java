@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -39,9 +38,14 @@ public final class ExternalCommand {
     }
   }
 
+  /** Does what {@link ProcessBuilder#startPipeline} does. */
+  public interface Starter {
+    List<Process> start(List<ProcessBuilder> pipeline) throws IOException;
+  }
+
   private final List<ProcessBuilder> pipeline;
   private String input = "";
-  private Consumer<Process> onStart = _ -> {};
+  private Starter starter = ProcessBuilder::startPipeline;
   private Runnable beforeKill = () -> {};
 
   /** Takes one program, or a pipeline, which has the exit code of its first failure. */
@@ -63,8 +67,9 @@ public final class ExternalCommand {
     return this;
   }
 
-  public ExternalCommand onStart(Consumer<Process> listener) {
-    onStart = listener;
+  /** Sets what starts the programs, for a caller that must know of them from their first moment. */
+  public ExternalCommand startedBy(Starter other) {
+    starter = other;
     return this;
   }
 
@@ -88,12 +93,12 @@ public final class ExternalCommand {
     if (input.isEmpty() && pipeline.getFirst().redirectInput().equals(Redirect.PIPE)) {
       pipeline.getFirst().redirectInput(new File("/dev/null"));
     }
-    List<Process> processes = ProcessBuilder.startPipeline(pipeline);
+    List<Process> processes = starter.start(pipeline);
     Output output = new Output(processes.getLast().getInputStream());
     List<Output> errors = processes.stream().map(it -> new Output(it.getErrorStream())).toList();
     OptionalInt code = OptionalInt.of(0);
     try {
-      processes.forEach(onStart);
+
       if (!input.isEmpty()) {
         Thread.ofPlatform().daemon().name("command-input").start(() -> feed(processes.getFirst()));
       }

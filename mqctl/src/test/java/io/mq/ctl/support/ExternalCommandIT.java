@@ -31,10 +31,12 @@ class ExternalCommandIT {
   private ExternalCommand stubborn() {
     return new ExternalCommand(sh("trap '' TERM; (sleep 600; :) & wait"))
         .input("x".repeat(1 << 20))
-        .onStart(process -> {
+        .startedBy(pipeline -> {
+          Process process = pipeline.getFirst().start();
           waitFor("a grandchild").until(() -> process.descendants().count() == 2);
           tree.add(process.toHandle());
           process.descendants().forEach(tree::add);
+          return List.of(process);
         });
   }
 

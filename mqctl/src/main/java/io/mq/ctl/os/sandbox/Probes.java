@@ -9,9 +9,9 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The probes that run as commands on the clients' machine, beside the tests. The switch asks while
@@ -23,16 +23,29 @@ final class Probes {
   private static final short AF_INET6 = 10;
   private static final int ADDRESS_BYTES = 128;
 
-  private final Set<Process> running = ConcurrentHashMap.newKeySet();
+  /** Guarded by this object. */
+  private final List<Process> running = new ArrayList<>();
 
-  void add(Process probe) {
+  interface Start {
+    Process run() throws IOException;
+  }
+
+  /**
+   * Holds {@link #have} back meanwhile, because a probe may connect before its start has returned.
+   */
+  synchronized Process start(Start start) throws IOException {
     running.removeIf(each -> !each.isAlive());
-    running.add(probe);
+    running.add(start.run());
+    return running.getLast();
+  }
+
+  private synchronized List<Process> started() {
+    return List.copyOf(running);
   }
 
   /** Returns true if one of them has a socket with that port. */
   boolean have(int port) {
-    return running.stream()
+    return started().stream()
         .filter(Process::isAlive)
         .flatMap(probe -> Sockets.tree(probe.pid()))
         .anyMatch(process -> hasPort(process, port));

@@ -199,13 +199,8 @@ public final class Sandbox implements Hosts {
 
   /** The process of a sidecar may have been started for an earlier cluster, and elsewhere. */
   @Override
-  public void prepareProbe(ProcessBuilder command) {
-    command.directory(folder.toFile());
-  }
-
-  @Override
-  public void noteProbe(Process command) {
-    probes.add(command);
+  public Process startProbe(ProcessBuilder command) throws IOException {
+    return probes.start(command.directory(folder.toFile())::start);
   }
 
   @Override

@@ -96,9 +96,7 @@ public final class ClientProgram implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, name);
     builder.environment().putAll(variables);
-    hosts.prepareProbe(builder);
-    Process started = builder.start();
-    hosts.noteProbe(started);
+    Process started = hosts.startProbe(builder);
     process = started;
     read(started.getInputStream(), this::receive, () -> ended(started));
     read(started.getErrorStream(), errors.andThen(line -> lastError = line), () -> {});

@@ -73,11 +73,10 @@ public interface Hosts extends Closeable {
     return 0;
   }
 
-  /** Prepares a command of mqctl's own. */
-  default void prepareProbe(ProcessBuilder command) {}
-
-  /** Takes a command of mqctl's own, whose connections to the nodes are not those of a test. */
-  default void noteProbe(Process command) {}
+  /** Starts a command of mqctl's own, whose connections to the nodes are not those of a test. */
+  default Process startProbe(ProcessBuilder command) throws IOException {
+    return command.start();
+  }
 
   /** Returns an unconnected socket that reaches the nodes as their clients do. */
   SocketChannel openSocket() throws IOException;

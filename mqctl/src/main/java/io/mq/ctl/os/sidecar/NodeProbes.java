@@ -106,11 +106,13 @@ public record NodeProbes(String host, List<String> ready, List<String> leader, i
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(Redirect.DISCARD);
     builder.environment().put(SidecarConfig.CLIENT_VARIABLE, "mqctl");
-    hosts.prepareProbe(builder);
     OptionalInt exitCode;
     try {
       exitCode =
-          new ExternalCommand(builder).onStart(hosts::noteProbe).run(COMMAND_MILLIS).exitCode();
+          new ExternalCommand(builder)
+              .startedBy(_ -> List.of(hosts.startProbe(builder)))
+              .run(COMMAND_MILLIS)
+              .exitCode();
     } catch (ClusterException e) {
       throw new IOException("interrupted", e);
     }
