@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.os.point.Trap;
@@ -9,12 +10,17 @@ import java.util.OptionalLong;
 
 /**
  * What a fault waits for besides its time and its condition: the faults above it in its schedule,
- * and a point.
+ * and a point. It may also wait for its end.
  *
  * @param afterMillis it begins so long after those above have ended and the system serves again
  * @param duringMillis it begins so long after those above have begun
+ * @param until it ends early when this holds
  */
-public record Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<Aim> aim) {
+public record Cue(
+    OptionalLong afterMillis,
+    OptionalLong duringMillis,
+    Optional<Aim> aim,
+    Optional<Trigger> until) {
 
   public static final Cue NONE =
       new Cue(OptionalLong.empty(), OptionalLong.empty(), Optional.empty());
@@ -24,6 +30,11 @@ public record Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<
 
   /** Selects all nodes but those of {@link #SAME}. */
   public static final String OTHERS = "others";
+
+  /** Creates the cue of a fault that no condition ends. */
+  public Cue(OptionalLong afterMillis, OptionalLong duringMillis, Optional<Aim> aim) {
+    this(afterMillis, duringMillis, aim, Optional.empty());
+  }
 
   /**
    * The point before which a fault strikes.

@@ -24,17 +24,17 @@ public interface Condition {
   }
 
   /**
-   * Parses a condition on the status of the nodes, which is all that a schedule sees.
+   * Parses a condition of a schedule, which sees the status of the nodes and the {@link Outcomes}.
    *
    * @throws ClusterException if the text is invalid
    */
   static Condition parse(String text) {
-    return new Parser(text, false).whole(Parser::or);
+    return new Parser(text, true).whole(Parser::or);
   }
 
-  /** Like {@link #parse}, but also allows {@code has}, for the facts of an {@link Observer}. */
+  /** Parses a condition on the facts of an {@link Observer}, which has logs, but no outcomes. */
   static Condition parseWithLogs(String text) {
-    return new Parser(text, true).whole(Parser::or);
+    return new Parser(text, false).whole(Parser::or);
   }
 
   /** Parses a figure, such as {@code commit(n1)}. Its value is empty if it is unknown. */
@@ -54,6 +54,7 @@ public interface Condition {
    *         | "agree" [ "(" NODE "," NODE { "," NODE } ")" ] | "has" "(" NODE "," MESSAGE ")"
    *         | figure OPERATOR NUMBER
    * figure  = "lag" node | "term" [ node ] | "commit" [ node ] | "nodes" | "elections"
+   *         | "acknowledged" | "failed" | "unknown"
    * node    = "(" NODE ")"
    * </pre>
    */
@@ -68,12 +69,12 @@ public interface Condition {
     private static final int MAX_LENGTH = 1_000;
 
     private final String text;
-    private final boolean readsLogs;
+    private final boolean isInSchedule;
     private final List<String> tokens = new ArrayList<>();
     private int next;
 
-    private Parser(String text, boolean readsLogs) {
-      this.readsLogs = readsLogs;
+    private Parser(String text, boolean isInSchedule) {
+      this.isInSchedule = isInSchedule;
       this.text = text;
       if (text.length() > MAX_LENGTH) {
         throw ClusterException.usage("a condition can have at most " + MAX_LENGTH + " characters.");
@@ -171,7 +172,7 @@ public interface Condition {
     }
 
     private Condition has() {
-      if (!readsLogs) {
+      if (isInSchedule) {
         throw invalid("only mqctl when can look for a message in a log");
       }
       require("(");
@@ -200,11 +201,22 @@ public interface Condition {
         }
         case "nodes" -> facts -> Optional.of(Range.exactly(facts.answers().count()));
         case "elections" -> facts -> Optional.of(Range.exactly(facts.elections()));
+        case "acknowledged" -> outcomes(name, Outcomes::acknowledged);
+        case "failed" -> outcomes(name, Outcomes::failed);
+        case "unknown" -> outcomes(name, Outcomes::unknown);
         default ->
             throw invalid(
-                "expected leader, up, down, agree, has, lag, term, commit, nodes or elections, got \"%s\""
-                    .formatted(name));
+                "expected leader, up, down, agree, %s, lag, term, commit, nodes or elections, got \"%s\""
+                    .formatted(isInSchedule ? "acknowledged, failed, unknown" : "has", name));
       };
+    }
+
+    private Function<Facts, Optional<Range>> outcomes(String name, ToLongFunction<Outcomes> count) {
+      if (!isInSchedule) {
+        throw invalid(
+            name + " counts the operations of a chaos run, so only a schedule can use it");
+      }
+      return facts -> Optional.of(Range.exactly(count.applyAsLong(facts.outcomes())));
     }
 
     private Condition comparison(Function<Facts, Optional<Range>> figure) {

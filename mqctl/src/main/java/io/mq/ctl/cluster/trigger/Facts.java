@@ -16,17 +16,32 @@ import java.util.stream.Stream;
  *
  * @param elections won since the observation began
  * @param logHas asks a node whether its log has a message
+ * @param outcomes of the operations of a chaos run, since a fault last began or ended
  */
 public record Facts(
-    SystemStatus status, long elections, BiFunction<NodeId, String, Optional<Boolean>> logHas) {
+    SystemStatus status,
+    long elections,
+    BiFunction<NodeId, String, Optional<Boolean>> logHas,
+    Outcomes outcomes) {
 
   /** Raft's order of logs (§5.4.1). Two logs with the same last entry are the same (§5.3). */
   private static final Comparator<State> UP_TO_DATE =
       Comparator.comparingLong(State::lastTerm).thenComparingLong(State::lastIndex);
 
+  /** Creates the facts of a cluster outside of a chaos run. */
+  public Facts(
+      SystemStatus status, long elections, BiFunction<NodeId, String, Optional<Boolean>> logHas) {
+    this(status, elections, logHas, Outcomes.NONE);
+  }
+
   /** Returns facts that say nothing about the messages in the logs. */
   public static Facts of(SystemStatus status, long elections) {
     return new Facts(status, elections, (_, _) -> Optional.empty());
+  }
+
+  /** Returns the same facts with the outcomes of a run. */
+  public Facts with(Outcomes counted) {
+    return new Facts(status, elections, logHas, counted);
   }
 
   public Optional<NodeId> leader() {

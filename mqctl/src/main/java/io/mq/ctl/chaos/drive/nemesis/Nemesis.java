@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.store.EvidenceLog;
@@ -183,7 +184,7 @@ public final class Nemesis {
       if (hasLostNode()
           || hasProof.getAsBoolean()
           || (isStuck && !exits.down().isEmpty())
-          || hasLingered()
+          || isOver()
           || ending.isDue(disturbedMillis, hasFaultsLeft)) {
         return;
       }
@@ -205,9 +206,14 @@ public final class Nemesis {
         && active.stream().allMatch(it -> it.aimed().isEmpty() && it.endMillis() > soonMillis);
   }
 
-  private boolean hasLingered() {
-    return schedule.lingerMillis().stream()
-        .anyMatch(millis -> agenda.hasLingered(millis, clock.millis()));
+  private boolean isOver() {
+    return (schedule.lingerMillis().isPresent() || schedule.end().isPresent())
+        && agenda.hasLingered(schedule.lingerMillis().orElse(0), clock.millis())
+        && schedule.end().map(this::holds).orElse(true);
+  }
+
+  private boolean holds(Trigger trigger) {
+    return conditions.test(trigger.condition());
   }
 
   /** Gives up the faults that still wait, so that none holds a node while no one looks after it. */
@@ -271,11 +277,8 @@ public final class Nemesis {
 
   private void clearExpired() {
     List<Active> expired = new ArrayList<>(active);
-    expired.removeIf(each ->
-        clock.millis() < each.endMillis()
-            && (each.isRetry()
-                || (!each.item().isCalledOff
-                    && each.aimed().filter(it -> it.hasRunItsCourse(clock.millis())).isEmpty())));
+    expired.removeIf(
+        each -> clock.millis() < each.endMillis() && (each.isRetry() || !endsEarly(each)));
     expired.sort(QUORUM_LAST);
     for (Active each : expired) {
       if (each.aimed().isPresent()) {
@@ -295,6 +298,12 @@ public final class Nemesis {
     }
   }
 
+  private boolean endsEarly(Active fault) {
+    return fault.item().isCalledOff
+        || fault.aimed().filter(it -> it.hasRunItsCourse(clock.millis())).isPresent()
+        || fault.plan().cue().until().filter(this::holds).isPresent();
+  }
+
   private void injectDue(RunClock scheduleClock, LongPredicate hasServed)
       throws InterruptedException {
     for (Item item : agenda.waiting()) {
@@ -303,7 +312,7 @@ public final class Nemesis {
       boolean due =
           scheduleClock.millis() >= plan.atMillis()
               && agenda.isDue(item, clock.millis(), millis -> isServing(hasServed, millis))
-              && plan.trigger().map(trigger -> conditions.test(trigger.condition())).orElse(true)
+              && plan.trigger().map(this::holds).orElse(true)
               && ((plan.trigger().isEmpty() && !item.isCued()) || isInTime)
               && (target.mayStopNodes() || !plan.kind().has(Impact.RESTARTS));
       if (due && !hasProof.getAsBoolean()) {

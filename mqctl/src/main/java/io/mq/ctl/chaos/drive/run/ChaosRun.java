@@ -91,6 +91,7 @@ public final class ChaosRun {
       Schedule schedule,
       Driver driver,
       Monitor monitor,
+      Tally tally,
       RaftWatch raft,
       LiveCheck check,
       BugWatch bugs) {
@@ -124,7 +125,7 @@ public final class ChaosRun {
             run.history(),
             evidence,
             exits,
-            condition -> condition.holds(monitor.facts()),
+            condition -> condition.holds(monitor.facts().with(tally.outcomes())),
             hasProof,
             run.log());
   }
@@ -153,6 +154,7 @@ public final class ChaosRun {
       }
       recordNames(system, evidence);
       int comparisons;
+      Tally tally = new Tally();
       try (HistoryWriter history =
               new HistoryWriter(
                   new BufferedOutputStream(Files.newOutputStream(folder.history())),
@@ -169,7 +171,7 @@ public final class ChaosRun {
                 seed,
                 folder,
                 clock,
-                new HistoryRecorder(history.andThen(check)),
+                new HistoryRecorder(history.andThen(check).andThen(tally)),
                 evidence,
                 () -> monitor.hasProgramFailed() || bugs.hasMatch(),
                 monitor::leadership,
@@ -178,7 +180,7 @@ public final class ChaosRun {
         try (Driver driver = trial.driver().open(run)) {
           monitor.start();
           logTimes.start();
-          chaos = new ChaosRun(run, schedule, driver, monitor, raft, check, bugs);
+          chaos = new ChaosRun(run, schedule, driver, monitor, tally, raft, check, bugs);
           raft.start(chaos.nemesis::spans);
           chaos.breakAndRecover();
           monitor.finish();

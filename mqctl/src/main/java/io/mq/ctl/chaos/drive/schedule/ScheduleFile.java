@@ -54,7 +54,8 @@ import java.util.stream.Stream;
  */
 public final class ScheduleFile {
 
-  private static final List<String> KNOWN = List.of("seed", "duration", "linger", "faults");
+  private static final List<String> KNOWN =
+      List.of("seed", "duration", "linger", "until", "faults");
 
   private static final String REPEATED = "repeated";
   private static final int MAX_TIMES = 1_000_000;
@@ -139,7 +140,8 @@ public final class ScheduleFile {
             : OptionalLong.empty(),
         millis(duration),
         faults,
-        optionalMillis(root, "linger"));
+        optionalMillis(root, "linger"),
+        condition(root, "until"));
   }
 
   private static PlannedFault fault(
@@ -152,7 +154,7 @@ public final class ScheduleFile {
         fault.field("kind").orElseThrow(() -> fault.wrong("the field kind is required"));
     FaultKind kind = kind(name, system);
     Optional<ConfigValue> nodes = fault.field("nodes");
-    Optional<ConfigValue> when = fault.field("when");
+
     FaultNames.Meaning meaning = FaultNames.meaning(name.text());
     Map<String, String> settings = new LinkedHashMap<>(meaning.settings());
     try {
@@ -170,15 +172,21 @@ public final class ScheduleFile {
     }
     return new PlannedFault(
         optionalMillis(fault, "at").orElse(0),
-        when.isPresent()
-            ? Optional.of(at(when.get(), when.get().text(), Trigger::parse))
-            : Optional.empty(),
+        condition(fault, "when"),
         kind,
         meaning.name(),
         nodes.isPresent() ? selectors(nodes.get()) : anyNode(fault),
         at(fault, settings, kind::read),
         optionalMillis(fault, "for").orElse(meaning.forMillis()),
         cue(fault));
+  }
+
+  private static Optional<Trigger> condition(ConfigValue parent, String field)
+      throws ConfigException {
+    Optional<ConfigValue> found = parent.field(field);
+    return found.isPresent()
+        ? Optional.of(at(found.get(), found.get().text(), Trigger::parse))
+        : Optional.empty();
   }
 
   private static void requireEffects(ConfigValue fault, FaultKind kind) throws ConfigException {
@@ -197,6 +205,9 @@ public final class ScheduleFile {
       throw new ConfigException(times.get().place() + "requires the field before");
     }
     if (kind.equals(StormFault.KIND)) {
+      if (fault.field("until").isPresent()) {
+        throw new ConfigException(fault.place() + "a storm chooses its own end; remove until");
+      }
       Optional<ConfigValue> nodes = fault.field("nodes");
       // Saved schedules name the nodes of every fault, and those of a storm with these words.
       if (nodes.isPresent() && !List.of("all", "random").contains(selectors(nodes.get()))) {
@@ -236,14 +247,23 @@ public final class ScheduleFile {
     if (after.isPresent() && during.isPresent()) {
       throw new ConfigException(fault.place() + "after and during exclude each other");
     }
+    Optional<ConfigValue> end = fault.field("until");
+    boolean endsWhenRepeated = end.isPresent() && end.get().scalar().equals(REPEATED);
+    Optional<Trigger> until = endsWhenRepeated ? Optional.empty() : condition(fault, "until");
+    if (until.isPresent() && fault.field("for").isEmpty()) {
+      throw new ConfigException(fault.place() + "until requires the field for, as its limit");
+    }
     if (before.isEmpty()) {
-      for (String field : List.of("within", "threads", "until")) {
+      if (endsWhenRepeated) {
+        throw new ConfigException(fault.place() + "until requires the field before");
+      }
+      for (String field : List.of("within", "threads")) {
         if (fault.field(field).isPresent()) {
           throw new ConfigException(fault.place() + field + " requires the field before");
         }
       }
       var _ = unsyncedBytes(fault, false);
-      return new Cue(after, during, Optional.empty());
+      return new Cue(after, during, Optional.empty(), until);
     }
     PointPattern point = at(before.get(), before.get().text().strip(), PointPattern::new);
     Cue.Aim aim =
@@ -253,8 +273,8 @@ public final class ScheduleFile {
             unsyncedBytes(fault, point.kind() == Point.Kind.FILE),
             within,
             choice(fault, "threads", List.of(Trap.Threads.values())),
-            choice(fault, "until", List.of(REPEATED)).isPresent());
-    return new Cue(after, during, Optional.of(aim));
+            endsWhenRepeated);
+    return new Cue(after, during, Optional.of(aim), until);
   }
 
   private static <T> Optional<T> choice(ConfigValue fault, String field, List<T> values)
@@ -331,6 +351,7 @@ public final class ScheduleFile {
     schedule.seed().ifPresent(seed -> file.put("seed", seed));
     file.put("duration", Durations.format(schedule.durationMillis()));
     schedule.lingerMillis().ifPresent(millis -> file.put("linger", Durations.format(millis)));
+    schedule.end().ifPresent(end -> file.put("until", end.text()));
     file.put("faults", schedule.faults().stream().map(ScheduleFile::fields).toList());
     return Yaml.write(file);
   }
@@ -361,6 +382,7 @@ public final class ScheduleFile {
         fields.put("until", REPEATED);
       }
     }
+    cue.until().ifPresent(until -> fields.put("until", until.text()));
     fields.putAll(fault.settings().written());
     fields.put("for", Durations.format(fault.forMillis()));
     return fields;

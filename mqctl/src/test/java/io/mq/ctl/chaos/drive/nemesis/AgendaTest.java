@@ -79,6 +79,12 @@ class AgendaTest {
     Map.of(
             "before: fsync log",
             "a point begins with one of",
+            "until: failed > 0",
+            "until requires the field for",
+            "until: repeated",
+            "until requires the field before",
+            "until: soon, for: 1s",
+            "invalid condition \"soon\"",
             "within: 1s",
             "within requires the field before",
             "before: log x, unsyncedBytes: 1",
@@ -90,6 +96,17 @@ class AgendaTest {
           String message = assertThrows(ConfigException.class, () -> parse(text)).getMessage();
           assertTrue(message.contains(expected), message);
         });
+  }
+
+  @Test
+  void the_conditions_that_end_a_fault_and_a_run_survive_being_saved() throws ConfigException {
+    String text =
+        "{duration: 1h, until: failed > 1, faults: [{kind: kill, until: unknown > 2, for: 1m}]}";
+
+    Schedule saved = parse(ScheduleFile.write(parse(text).withSeed(7)));
+
+    assertEquals("failed > 1", saved.end().orElseThrow().text());
+    assertEquals("unknown > 2", saved.faults().getFirst().cue().until().orElseThrow().text());
   }
 
   private static Schedule parse(String text) throws ConfigException {

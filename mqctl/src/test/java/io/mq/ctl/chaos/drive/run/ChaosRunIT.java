@@ -24,6 +24,7 @@ import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.FaultInjected;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.words.VerdictText;
@@ -33,6 +34,8 @@ import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.Threads;
 import io.mq.ctl.support.finding.Status;
+import io.mq.shared.history.HistoryEvent.FaultEvent;
+import io.mq.shared.history.HistoryReader;
 import io.mq.shared.history.Operation;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Files;
@@ -50,6 +53,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole runs on a system in memory. */
 @Timeout(180)
@@ -386,6 +390,46 @@ class ChaosRunIT {
     assertEquals(Status.OK, verdict.status(), new VerdictText(verdict).reason());
     assertTrue(log.toString().contains("cannot clear partition yet: not yet"), log.toString());
     assertTrue(system.isUndisturbed());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 30})
+  void counts_pace_a_schedule_however_slow_the_system_is(int answerMillis) throws Exception {
+    FakeSystem system = new FakeSystem(true);
+    system.answerMillis = answerMillis;
+    String text =
+        """
+        duration: 1h
+        until: acknowledged >= 40
+        faults:
+          - {when: acknowledged >= 20, kind: pause, nodes: n2, until: acknowledged >= 30, for: 1h}
+        """;
+
+    Facts facts = run(system, ScheduleFile.parse(text, _ -> {})).verdict().facts();
+
+    List<FaultEvent> pause = HistoryReader.read(folder.resolve("latest/history.jsonl")).faults();
+    long begin = pause.getFirst().index();
+    long end = pause.getLast().index();
+    assertTrue(acknowledgedBetween(facts, 0, begin) >= 20, log.toString());
+    assertTrue(acknowledgedBetween(facts, begin, end) >= 30, log.toString());
+    assertTrue(acknowledgedBetween(facts, end, Long.MAX_VALUE) >= 40, log.toString());
+  }
+
+  private static long acknowledgedBetween(Facts facts, long fromIndex, long toIndex) {
+    return facts.operations().stream()
+        .filter(it -> it.outcome() == Operation.Outcome.OK && !it.process().startsWith("drain"))
+        .filter(it -> it.callIndex() >= fromIndex && it.returnIndex() < toIndex)
+        .count();
+  }
+
+  @Test
+  void a_fault_whose_condition_never_holds_is_left_out() throws Exception {
+    String text =
+        "{duration: 30ms, faults: [{kind: pause, nodes: n2}, {when: term > 1000, kind: kill}]}";
+
+    RunVerdict verdict = run(new FakeSystem(true), ScheduleFile.parse(text, _ -> {})).verdict();
+
+    assertEquals("{pause=1, kill=0}", verdict.facts().effectiveFaults().toString());
   }
 
   @Test
