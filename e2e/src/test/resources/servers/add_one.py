@@ -9,7 +9,7 @@ time.sleep(0.2)  # mqctl repeats it at once, which would keep a core busy.
 number = str(time.time_ns())
 with urlopen(f"{os.environ['MQ_N1_URL']}/{number}", timeout=30) as answer:
     present = set(answer.read().decode().split())
-    acknowledged = Path("acknowledged-" + answer.headers["Cluster"])
+    acknowledged = Path(__file__).with_name("acknowledged-" + answer.headers["Cluster"])
 with acknowledged.open("a") as file:
     print(number, file=file)
 if os.environ["MISTAKE"] in ("retries-sync", "answers-early"):

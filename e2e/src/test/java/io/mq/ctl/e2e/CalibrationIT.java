@@ -42,7 +42,8 @@ class CalibrationIT {
   static final int VIOLATION = 4;
 
   static final String PARTITIONED = "-n 3 --duration 8s";
-  static final String CALM = "-n 3 --duration 4s --faults none";
+  private static final String COUNTED = "--schedule " + PROGRAMS.resolve("counted.yaml");
+  private static final String CALM = "-n 3 " + COUNTED;
 
   /**
    * A program and what must be said about it.
@@ -64,14 +65,18 @@ class CalibrationIT {
           new Case("bank interleaves", CALM, VIOLATION, "WRONG_TOTAL.* the total must be 100"),
           new Case("g-counter lazy", CALM, OK, "all sums right"),
           new Case("broadcast restless", "-n 2 --duration 2s --faults none", OK, "no element lost"),
-          new Case("echo half-fails", CALM, VIOLATION, "UNAVAILABLE: .* but 100% must succeed"),
+          new Case(
+              "echo half-fails",
+              "-n 3 --duration 4s --faults none",
+              VIOLATION,
+              "UNAVAILABLE: .* but 100% must succeed"),
           new Case("echo wrong-echo", CALM, VIOLATION, "answered echo .* type must be echo_ok"),
           new Case("echo wrong-init", CALM, VIOLATION, "answered init .* type must be init_ok"),
           new Case("unique-ids same-ids", CALM, VIOLATION, "DUPLICATE: the id \\{"),
           new Case("broadcast texts", CALM, VIOLATION, "PHANTOM.* found \"[0-9]+\" .* never added"),
           new Case(
               "g-set last-is-selfish",
-              "-n 10 --duration 5s --faults none",
+              "-n 10 " + COUNTED,
               VIOLATION,
               "(?s)MISSING.* missing on n"));
 

@@ -1,6 +1,5 @@
 package io.mq.ctl.e2e;
 
-import static io.mq.ctl.e2e.CalibrationIT.CALM;
 import static io.mq.ctl.e2e.CalibrationIT.OK;
 import static io.mq.ctl.e2e.CalibrationIT.PARTITIONED;
 import static io.mq.ctl.e2e.CalibrationIT.QUICK;
@@ -27,6 +26,8 @@ class CalibrationSoak {
   private static final int CONCURRENT_RUNS = Integer.getInteger("calibration.runs", 28);
 
   private static final int UNDECIDED = 5;
+
+  private static final String CALM = "-n 3 --duration 4s --faults none";
 
   private static final List<String> STYLES =
       List.of("eager", "lazy", "slow-start", "forking", "renaming");

@@ -3,10 +3,10 @@ package io.mq.ctl.e2e;
 import static io.mq.ctl.Waits.assertThroughout;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
+import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -35,11 +35,17 @@ class ChaosIT {
 
   @Test
   void correct_nodes_pass_under_kills_pauses_and_partitions() throws Exception {
+    String paced = "after: 0s, when: acknowledged >= 30, until: acknowledged >= 30, for: 2m, ";
+    Path schedule =
+        Schedules.thenAcknowledging(
+            30,
+            folder,
+            paced + "kind: kill, nodes: leader",
+            paced + "kind: pause, nodes: leader",
+            paced + "kind: partition, nodes: leader | rest");
     try (Tool mqctl = new Tool()) {
       Ended run =
-          mqctl.run(
-              "chaos run -n 3 --faults kill,pause,partition --interval 3s --duration 10s --runs "
-                  + folder);
+          mqctl.run("chaos run -n 3 --rate 100 --schedule " + schedule + " --runs " + folder);
 
       assertEquals(0, run.status(), run.toString());
       assertTrue(run.out().contains(": OK "), run.toString());
@@ -133,14 +139,12 @@ class ChaosIT {
   @Test
   void a_majority_keeps_intact_disks_also_after_a_node_was_replaced() throws Exception {
     Path schedule =
-        schedule(
-            """
-            duration: 6s
-            faults:
-              - {at: 1s, kind: bit-flip, nodes: n2, rate: 0.05, for: 500ms}
-              - {at: 2s, kind: bit-flip, nodes: n1, rate: 0.05, for: 500ms}
-              - {at: 3s, kind: wipe, nodes: n3, for: 500ms}
-            """);
+        Schedules.thenAcknowledging(
+            100,
+            folder,
+            "kind: bit-flip, nodes: n2, rate: 0.05, until: acknowledged >= 40, for: 2m",
+            "after: 0s, kind: bit-flip, nodes: n1, rate: 0.05, until: acknowledged >= 40, for: 2m",
+            "when: acknowledged >= 80, kind: wipe, nodes: n3");
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -n 3").done();
       mqctl.run("wipe n2").done();
@@ -158,22 +162,22 @@ class ChaosIT {
   @Test
   void clients_of_any_program_can_be_many_and_can_be_impatient() throws Exception {
     Path schedule =
-        schedule(
-            """
-            duration: 6s
-            faults:
-              - {at: 1s, kind: load, nodes: all, clients: 4, for: 1s}
-              - {at: 3s, kind: client-timeout, nodes: all, timeoutMillis: 1, for: 1s}
-            """);
+        Schedules.thenAcknowledging(
+            20,
+            folder,
+            "kind: load, nodes: all, clients: 4, until: acknowledged >= 100, for: 2m",
+            "after: 0s, kind: client-timeout, nodes: all, timeoutMillis: 1, until: unknown > 0,"
+                + " for: 2m");
+    // Alone, the naive program is correct.
+    Path cluster =
+        Files.writeString(
+            folder.resolve("alone.yaml"),
+            Files.readString(Tool.naiveProgram())
+                .replace("nodes: 3", "nodes: 1")
+                .replace("naive.py", Tool.naiveProgram().resolveSibling("naive.py").toString()));
     try (Tool mqctl = new Tool()) {
       Ended run =
-          mqctl.run(
-              "chaos run -f "
-                  + Tool.naiveProgram()
-                  + " --schedule "
-                  + schedule
-                  + " --runs "
-                  + folder);
+          mqctl.run("chaos run -f %s --schedule %s --runs %s".formatted(cluster, schedule, folder));
 
       assertEquals(
           "{\"load\":1,\"client-timeout\":1}",
@@ -184,7 +188,7 @@ class ChaosIT {
       assertTrue(
           history.stream().anyMatch(event -> said(event, "type", "info") && event.has("topic")),
           "operations that were given up are of unknown outcome");
-      LiveRun.of(run.status(), run, folder).isRecordedAs("faults-of-clients");
+      LiveRun.ok(run, folder).isRecordedAs("faults-of-clients");
     }
   }
 
@@ -193,16 +197,14 @@ class ChaosIT {
     Path patient = patientNodes();
     // The delay outlasts the isolation, during which n3 may send nothing that it could hold back.
     Path schedule =
-        schedule(
-            """
-            duration: 12s
-            faults:
-              - {when: leader and elections < 1, kind: transfer, nodes: leader}
-              - {when: after elections(1), kind: isolate, nodes: n3, for: 7s}
-              - {when: lag(n3) > 20 and not leader(n3), kind: delay, nodes: n3, delayMillis: 5,
-                 for: 8s}
-              - {when: term > 1000, kind: kill, nodes: all}
-            """);
+        Schedules.thenAcknowledging(
+            20,
+            folder,
+            "when: leader and elections < 1, kind: transfer, nodes: leader",
+            "when: after elections(1), kind: isolate, nodes: n3, for: 2m,"
+                + " until: lag(n3) > 100 and not leader(n3)",
+            "when: lag(n3) > 20 and not leader(n3), kind: delay, nodes: n3, delayMillis: 5,"
+                + " until: lag(n3) < 10, for: 3m");
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
@@ -211,7 +213,7 @@ class ChaosIT {
 
       assertEquals(0, run.status(), run.toString());
       assertEquals(
-          "{\"transfer\":1,\"isolate\":1,\"delay\":1,\"kill\":0}",
+          "{\"transfer\":1,\"isolate\":1,\"delay\":1}",
           Json.write(verdict().object("faults").fields()),
           run.toString());
       assertEquals(
@@ -227,36 +229,42 @@ class ChaosIT {
   @Execution(CONCURRENT)
   void a_run_that_found_something_is_shrunk_to_the_faults_that_it_takes() throws Exception {
     Path schedule =
-        schedule(
+        Schedules.thenAcknowledging(
+            30,
+            folder,
+            "when: acknowledged >= 10, kind: pause, nodes: n1, for: 10ms",
+            "after: 0s, when: acknowledged >= 30, kind: power-loss, nodes: n1");
+    Path cluster =
+        Files.writeString(
+            folder.resolve("unsynced.yaml"),
             """
-            seed: 5
-            duration: 6s
-            faults:
-              - {at: 300ms, kind: delay, nodes: n2, delayMillis: 5, for: 500ms}
-              - {at: 1s, kind: partition, nodes: n1 | n2 n3, for: 3s}
-              - {at: 4500ms, kind: kill, nodes: n1, for: 1s}
-            """);
+            nodes: 1
+            command: [python3, '%s', server, "no", "{port}"]
+            client: [python3, '%1$s', client]
+            workload: g-set
+            keeps_data: true
+            converge: 1s
+            """
+                .formatted(
+                    Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e/durable-set.py")));
+    var _ = RequiredProgram.find("python3");
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
-              "chaos run -f "
-                  + Tool.naiveProgram()
-                  + " --rate 100 --schedule "
-                  + schedule
-                  + " --runs "
-                  + folder);
+              "chaos run -c 2 --minimum 1 -f %s --schedule %s --runs %s"
+                  .formatted(cluster, schedule, folder));
       assertEquals(4, run.status(), run.toString());
 
       Ended shrunk =
-          mqctl.run("-o json chaos shrink " + folder.resolve("latest") + " --tries 2 --repeat 1");
+          mqctl.run("-o json chaos shrink " + folder.resolve("latest") + " --tries 1 --repeat 1");
 
       JsonObject answer = Json.parse(shrunk.done());
-      assertEquals(3, answer.number("faults_before"), shrunk.toString());
-      assertTrue(answer.number("faults_left") < 3, shrunk.toString());
-      assertTrue(answer.text("failed").matches("[01] of 1 runs"), shrunk.toString());
+      assertEquals(2, answer.number("faults_before"), shrunk.toString());
+      assertEquals(1, answer.number("faults_left"), shrunk.toString());
+      assertEquals("1 of 1 runs", answer.text("failed"), shrunk.toString());
       Path small = Path.of(answer.text("schedule"));
       assertTrue(answer.text("again").endsWith(" --schedule " + small), shrunk.toString());
-      assertFalse(Files.readString(small).contains("kind: delay"), Files.readString(small));
+      assertTrue(Files.readString(small).contains("kind: power-loss"), Files.readString(small));
     }
   }
 

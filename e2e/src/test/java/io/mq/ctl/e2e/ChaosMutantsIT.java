@@ -21,10 +21,20 @@ class ChaosMutantsIT {
 
   @Test
   void a_leader_that_answers_before_the_commit_is_found() throws Exception {
+    // The isolated leader goes on answering for as long as its election timeout.
+    Path cluster =
+        Files.writeString(
+            folder.resolve("patient.yaml"),
+            "nodes: 3\ntiming: {electionMinMillis: 2000, electionMaxMillis: 2500}\n");
+    Path schedule =
+        Schedules.of(
+            folder,
+            "when: acknowledged >= 50, kind: isolate, nodes: leader, for: 2m,"
+                + " until: elections >= 1 and acknowledged >= 400");
     find(
         folder,
         "answers-before-commit",
-        "-n 3 --faults isolate --interval 2s --duration 14s",
+        "-f " + cluster + " --rate 100 --schedule " + schedule,
         List.of("LOST", "FALSE_EMPTY"));
   }
 

@@ -29,11 +29,15 @@ class ClocksIT {
 
   static final String FAULTS =
       """
-      duration: 6s
+      duration: 4m
+      until: acknowledged >= 10
       faults:
-        - {at: 1s, kind: clock-jump, nodes: all, jumpMillis: -10000, for: 1s}
-        - {at: 3s, kind: clock-drift, nodes: all, speed: 0.25, for: 1s}
-        - {at: 5s, kind: clock-jump, nodes: all, jumpMillis: 500, for: 500ms}
+        - {after: 0s, when: acknowledged >= 10, kind: clock-jump, nodes: all, jumpMillis: -10000,
+           until: acknowledged >= 30, for: 1m}
+        - {after: 0s, when: acknowledged >= 10, kind: clock-drift, nodes: all, speed: 0.25,
+           until: acknowledged >= 30, for: 1m}
+        - {after: 0s, when: acknowledged >= 10, kind: clock-jump, nodes: all, jumpMillis: 500,
+           until: acknowledged >= 15, for: 1m}
       """;
 
   @TempDir Path folder;
@@ -134,6 +138,7 @@ class ClocksIT {
           n2) python3 '%2$s/waiter.py';;
           n3) '%3$s/java' -Xint -cp '%1$s' Waiter;;
         esac; test $? -gt 128 || echo %4$s) &
+        until [ {node} != n3 ] || [ -e java-waits ]; do sleep 0.1; done
         exec python3 %5$s
         """
             .formatted(folder, PROGRAMS, jdk, HARMED, server);

@@ -29,7 +29,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 class DiskErrorsIT {
 
-  private static final String TEST = " -- python3 add_one.py";
+  private static final String CLUSTER =
+      """
+      nodes: 1
+      sandbox: true
+      command: [python3, "{folder}/careless.py"]
+      port: 7000
+      ready: "{port}"
+      keeps_data: true
+      """;
 
   @TempDir Path folder;
   private Tool mqctl;
@@ -42,16 +50,7 @@ class DiskErrorsIT {
           Tool.root().resolve("e2e/src/test/resources/servers").resolve(name),
           folder.resolve(name));
     }
-    Files.writeString(
-        folder.resolve("cluster.yaml"),
-        """
-        nodes: 1
-        sandbox: true
-        command: [python3, "{folder}/careless.py"]
-        port: 7000
-        ready: "{port}"
-        keeps_data: true
-        """);
+    Files.writeString(folder.resolve("cluster.yaml"), CLUSTER);
     mqctl = new Tool();
   }
 
@@ -66,13 +65,21 @@ class DiskErrorsIT {
     return mqctl.shell(folder, line);
   }
 
-  private Ended run(String mistake, String fault) throws IOException, InterruptedException {
+  /** Returns the cluster file, in which the server now makes a mistake. */
+  private Path clusterWith(String mistake) throws IOException {
+    return Files.writeString(
+        folder.resolve("cluster.yaml"), CLUSTER + "env: {MISTAKE: " + mistake + "}\n");
+  }
 
-    Files.writeString(
-        folder.resolve("s.yaml"), "duration: 120s\nlinger: 0s\nfaults: [{%s}]".formatted(fault));
-    return shell(
-        "MISTAKE=%s mqctl chaos run -f cluster.yaml --schedule s.yaml --back-within 60s --fragile none%s"
-            .formatted(mistake, TEST));
+  private Ended run(String mistake, String fault) throws IOException {
+    return mqctl.run(
+        "chaos run -f %s --schedule %s --runs %s --back-within 60s --fragile none -- env MISTAKE=%s python3 %s"
+            .formatted(
+                clusterWith(mistake),
+                Schedules.of(folder, fault),
+                runs(),
+                mistake,
+                folder.resolve("add_one.py")));
   }
 
   private Path runs() {
@@ -140,16 +147,16 @@ class DiskErrorsIT {
   @Test
   void a_client_that_ignores_its_keys_is_not_accused_of_the_data_of_an_earlier_run()
       throws Exception {
-    Path file = folder.resolve("cluster.yaml");
+    Path file = clusterWith("none");
     Files.writeString(
         file,
         Files.readString(file)
             .replace("ready: \"{port}\"", "client: [python3, one_set.py]\nworkload: g-set"));
 
     Ended search =
-        shell(
-            "MISTAKE=none mqctl chaos search -f cluster.yaml --only n1:kill --for 1s --topics 1"
-                + " --rate 40");
+        mqctl.run(
+            "chaos search -f %s --runs %s --only n1:kill --for 1s --topics 1 --rate 40"
+                .formatted(file, runs()));
 
     assertSays(0, "The client ignores its keys", search);
   }
@@ -178,7 +185,10 @@ class DiskErrorsIT {
           - {during: 0s, kind: kill, nodes: n2, before: unlink x, within: 50m}
         """);
 
-    Ended run = shell("mqctl chaos run -f cluster.yaml --schedule s.yaml --topics 1 --converge 1h");
+    Ended run =
+        mqctl.run(
+            "chaos run -f %1$s/cluster.yaml --schedule %1$s/s.yaml --runs %1$s/runs --topics 1 --converge 1h"
+                .formatted(folder));
 
     LiveRun.undecided(run, runs())
         .hasSeen(Cued.FaultMissed.class, it -> it.index() == 1 && it.wasArmed())
@@ -208,8 +218,8 @@ class DiskErrorsIT {
     Ended search =
         shell(
             "MISTAKE=indexes-unsaved mqctl chaos search -f cluster.yaml --only 'disk-fail before"
-                + " sync #.segment after write' --confirm 1 --jobs 1 --fail-fast -v"
-                + TEST);
+                + " sync #.segment after write' --confirm 1 --jobs 1 --fail-fast -v -- python3"
+                + " add_one.py");
 
     // The headline quotes why the new start failed, and not what the one before it complained of.
     assertSays(4, "stayed down: \"ERROR ", search);
@@ -230,9 +240,11 @@ class DiskErrorsIT {
     String withValue = "export MISTAKE=indexes-unsaved; " + command;
     assertSays(1, "has no header", shell(withValue));
     assertSays(2, "cluster finding exists", shell(withValue));
-    assertEquals(0, shell("mqctl --no-input cluster down --purge --cluster finding").status());
+    mqctl.run("--no-input cluster down --purge --cluster finding").done();
     assertEquals(index, Files.readString(data.resolve("n1/index")));
     assertSays(
-        2, "holds no folder of a node", shell("mqctl cluster up -f cluster.yaml --from runs"));
+        2,
+        "holds no folder of a node",
+        mqctl.run("cluster up -f %s --from %s".formatted(folder.resolve("cluster.yaml"), runs())));
   }
 }

@@ -63,10 +63,11 @@ class EvidenceIT {
   }
 
   private Ended chaos(String fault, String... system) throws IOException {
-    Path schedule =
-        Files.writeString(
-            folder.resolve("schedule.yaml"),
-            "duration: 3s\nfaults: [{at: 1s, nodes: all, for: 2s, kind: " + fault + "}]");
+    return chaos(
+        Schedules.of(folder, "when: acknowledged >= 10, nodes: all, kind: " + fault), system);
+  }
+
+  private Ended chaos(Path schedule, String... system) {
     List<String> words =
         new ArrayList<>(List.of("chaos run --workload g-set -c 2 --minimum 1".split(" ")));
     words.addAll(List.of("--schedule", schedule.toString(), "--runs", folder.toString()));
@@ -98,7 +99,14 @@ class EvidenceIT {
         "setsid -f sh -c 'echo $$ > %s; exec %s %s server yes {port}'; exec sleep 600"
             .formatted(pid, parts[1], set);
 
-    Ended run = chaos(parts[0], "-f", clusterFile(script, ""));
+    // The server keeps its port, so a kill can never be undone, and only the duration ends the run.
+    Path schedule =
+        Files.writeString(
+            folder.resolve("schedule.yaml"),
+            "{duration: 1s, faults: [{at: 0s, nodes: all, for: 1s, kind: %s}]}"
+                .formatted(parts[0]));
+
+    Ended run = chaos(schedule, "-f", clusterFile(script, ""));
 
     assertEscapes(run).isRecordedAs("detached-server");
     assertFalse(runs(Long.parseLong(Files.readString(pid).strip())));
@@ -134,7 +142,15 @@ class EvidenceIT {
         Files.writeString(
             folder.resolve("node.sh"), "setsid -f " + set + " maelstrom yes; exec sleep 600");
 
-    Ended run = chaos("pause", "-n", "1", "--converge", "1s", "--maelstrom", "sh " + node);
+    Ended run =
+        chaos(
+            "pause, until: acknowledged >= 10, for: 2m",
+            "-n",
+            "1",
+            "--converge",
+            "1s",
+            "--maelstrom",
+            "sh " + node);
 
     assertEscapes(run).isRecordedAs("detached-maelstrom-node");
   }
@@ -144,7 +160,7 @@ class EvidenceIT {
     String file =
         clusterFile(set + " server yes {port}; true", "version: [echo, 'set 1.2 on {node}']");
 
-    LiveRun.ok(chaos("pause", "-f", file), folder).hasEffective(1, "pause");
+    LiveRun.ok(chaos("pause, for: 1s", "-f", file), folder).hasEffective(1, "pause");
     JsonObject verdict = Json.parse(Files.readString(folder.resolve("latest/verdict.json")));
     assertEquals("set 1.2 on n1", verdict.text("system_version"));
     assertTrue(verdict.object("run").text("command").contains("--converge 1s"));

@@ -17,6 +17,7 @@ import io.mq.junit.MqException;
 import io.mq.junit.Node;
 import io.mq.junit.Refused;
 import io.mq.junit.Verdict;
+import io.mq.junit.Workload;
 import io.mq.shared.client.MqClient;
 import io.mq.shared.client.MqSession;
 import io.mq.shared.client.Outcome;
@@ -143,8 +144,15 @@ class JunitIT {
   void an_exception_of_a_client_is_an_unknown_outcome_and_a_refusal_is_a_promise()
       throws IOException {
     try (MqCluster cluster = TestClusters.fromFile(webServer("")).start()) {
-      run(cluster, setThatAddsAndThrows(() -> new IOException("reset"))).assertOk();
-      Verdict verdict = run(cluster, setThatAddsAndThrows(() -> new Refused("not added")));
+      workload(cluster, setThatAddsAndThrows(() -> new IOException("reset")))
+          .faults()
+          .duration(Duration.ofSeconds(1))
+          .run()
+          .assertOk();
+      Verdict verdict =
+          workload(cluster, setThatAddsAndThrows(() -> new Refused("not added")))
+              .options("--schedule=" + Schedules.thenAcknowledging(50, folder))
+              .run();
 
       verdict.assertViolation();
       String failure = assertThrows(AssertionError.class, verdict::assertOk).getMessage();
@@ -160,15 +168,12 @@ class JunitIT {
     }
   }
 
-  private Verdict run(MqCluster cluster, Client client) {
+  private Workload workload(MqCluster cluster, Client client) {
     return cluster
         .workload("g-set")
         .client(client)
-        .faults()
         .seed(7)
-        .duration(Duration.ofSeconds(1))
-        .options("--minimum=1", "--converge=1s", "--topics=1", "--runs=" + folder.resolve("runs"))
-        .run();
+        .options("--minimum=1", "--converge=1s", "--topics=1", "--runs=" + folder.resolve("runs"));
   }
 
   private static Client setThatAddsAndThrows(Supplier<Exception> afterOddElements) {

@@ -40,6 +40,11 @@ record LiveRun(Ended ended, Path folder, RunVerdict verdict) {
     return of(5, ended, runs);
   }
 
+  /** For a run whose verdict mqctl rightly withholds if the machine has starved it. */
+  static LiveRun unjudged(Ended ended, Path runs) throws IOException {
+    return of(ended.status(), ended, runs);
+  }
+
   static LiveRun of(int exitCode, Ended ended, Path runs) throws IOException {
     assertEquals(exitCode, ended.status(), ended.toString());
     Path folder = runs.resolve("latest").toRealPath();

@@ -42,9 +42,11 @@ class MemberCommandsIT {
               start_first: true
             """);
     Path schedule =
-        Files.writeString(
-            folder.resolve("schedule.yaml"),
-            "duration: 6s\nfaults: [{at: 1s, kind: membership, nodes: n2, for: 2s}]");
+        Schedules.thenAcknowledging(
+            20,
+            folder,
+            "when: acknowledged >= 10, kind: membership, nodes: n2, for: 2m,"
+                + " until: acknowledged >= 20 and (failed > 0 or unknown > 0)");
     try (Tool mqctl = new Tool()) {
       String run = "chaos run --rate 50 -c 3 --minimum 20 -f %s --runs %s --schedule %s";
       Ended ended = mqctl.run(run.formatted(cluster, folder, schedule));

@@ -26,10 +26,10 @@ class NewFaultIT {
   }
 
   private Ended run(Tool mqctl, int hops) throws Exception {
-    Path schedule = folder.resolve("schedule.yaml");
-    Files.writeString(
-        schedule,
-        "duration: 3s\nfaults: [{kind: satellite, nodes: all, for: 2s, hops: " + hops + "}]");
+    Path schedule =
+        Schedules.of(
+            folder,
+            "kind: satellite, nodes: all, until: acknowledged >= 20, for: 2m, hops: " + hops);
     return mqctl.run(
         "", "chaos", "run", "--minimum=1", "--runs=" + folder, "--schedule=" + schedule);
   }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.checker.workload.AdditionWorkload;
 import io.mq.ctl.e2e.Tool.Ended;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,7 +32,7 @@ class NewWorkloadIT {
 
   @TempDir Path folder;
 
-  private Ended run(Tool mqctl, int error) {
+  private Ended run(Tool mqctl, int error) throws IOException {
     String node = "python3 '" + folder.resolve("node.py") + "' " + error;
     return mqctl.run(
         "",
@@ -39,7 +40,7 @@ class NewWorkloadIT {
         "run",
         "--workload=addition",
         "--nodes=1",
-        "--duration=1s",
+        "--schedule=" + Schedules.thenAcknowledging(10, folder),
         "--minimum=1",
         "--runs=" + folder,
         "--maelstrom=" + node);

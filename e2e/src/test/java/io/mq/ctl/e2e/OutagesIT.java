@@ -95,14 +95,6 @@ class OutagesIT {
                           pool.release()
               self.send_response(status)
               self.end_headers()
-      def shop_alone():  # On a busy machine, no run of the test may fall into a short fault.
-          while bug in ("waits", "leaks"):
-              time.sleep(0.2)
-              try:
-                  urllib.request.urlopen("http://127.0.0.1:7000/orders/0", b"")
-              except OSError:
-                  pass
-      threading.Thread(target=shop_alone, daemon=True).start()
       threading.Thread(target=listen, daemon=True).start()
       http.server.ThreadingHTTPServer(("", 7000), Shop).serve_forever()
       """;
@@ -122,9 +114,10 @@ class OutagesIT {
       case $charges in *"Charges: 1"*) ;; *) echo "expected 1 charge"; exit 1 ;; esac
       """;
 
+  private static final String BRIEFLY = ", for: 300ms";
+
   @TempDir Path folder;
   private Tool mqctl;
-  private String length = "300ms";
 
   @BeforeEach
   void open() throws Exception {
@@ -142,7 +135,7 @@ class OutagesIT {
     }
   }
 
-  private Ended chaos(String bug, String line) throws Exception {
+  private Ended chaos(String bug, String... words) throws Exception {
     Files.writeString(
         folder.resolve("cluster.yaml"),
         """
@@ -156,11 +149,14 @@ class OutagesIT {
         per_node: {n1: {names: [bank], command: "python3 -I {folder}/bank.py"}, n2: {names: [shop]}}
         """
             .formatted(bug));
-    return mqctl.runProgram(
-        Path.of("/bin/sh"),
-        "-c",
-        "cd '%s' && '%s' chaos %s -f cluster.yaml -- sh test.sh"
-            .formatted(folder, mqctl.launcher(), line));
+    String rest =
+        "-f %s --runs %s -- sh %s"
+            .formatted(folder.resolve("cluster.yaml"), runs(), folder.resolve("test.sh"));
+    return mqctl.run(
+        "",
+        Stream.of(new String[] {"chaos"}, words, rest.split(" "))
+            .flatMap(Stream::of)
+            .toArray(String[]::new));
   }
 
   private Ended survive(String bug, String fault) throws Exception {
@@ -168,10 +164,8 @@ class OutagesIT {
   }
 
   private Ended survive(String bug, String fault, String backWithin) throws Exception {
-    Files.writeString(
-        folder.resolve("s.yaml"),
-        "{duration: 60s, linger: 0s, faults: [{nodes: n1, for: %s, %s}]}".formatted(length, fault));
-    return chaos(bug, "run --schedule s.yaml --back-within " + backWithin);
+    Path schedule = Schedules.of(folder, "nodes: n1, " + fault);
+    return chaos(bug, "run", "--schedule=" + schedule, "--back-within=" + backWithin);
   }
 
   /** The run ends when the shop is back, so its limit can be long enough for a busy machine. */
@@ -180,7 +174,11 @@ class OutagesIT {
   }
 
   private LiveRun assertStaysBroken(String bug, String fault) throws Exception {
-    Ended run = survive(bug, "kind: " + fault);
+    return assertStaysBroken(bug, fault, BRIEFLY);
+  }
+
+  private LiveRun assertStaysBroken(String bug, String fault, String end) throws Exception {
+    Ended run = survive(bug, "kind: " + fault + end);
     return LiveRun.violation(run, runs(), Symptom.Kind.NOT_BACK, Symptom.Kind.KEEPS_FAILING)
         .hasEffective(1, fault);
   }
@@ -194,9 +192,14 @@ class OutagesIT {
     Ended run =
         chaos(
             "none",
-            "search --only"
-                + " vanish,new-address,late-start,long-stop,long-cut,long-reset,reboot,hang,late-boot,reschedule,overloaded,maintenance,warming-up"
-                + " --skip shop,points --for 1s --long 2s --jobs 1 -v");
+            "search",
+            "--only=vanish,new-address,late-start,long-stop,long-cut,long-reset,reboot,hang,late-boot,reschedule,overloaded,maintenance,warming-up",
+            "--skip=shop,points",
+            "--for=1s",
+            "--long=2s",
+            "--back-within=60s",
+            "--jobs=1",
+            "-v");
 
     assertSays(0, "a long one 2s.*OK The system came back from all 13 faults", run);
   }
@@ -205,16 +208,14 @@ class OutagesIT {
   void a_service_that_only_listens_misses_a_vanishing_and_a_power_loss() throws Exception {
     assertStaysBroken("never-pings", "vanish").isRecordedAs("missed-vanishing");
     assertStaysBroken("never-pings", "power-loss").isRecordedAs("missed-power-loss");
-    assertComesBack("never-pings", "kind: power-loss, tells: all");
+    assertComesBack("never-pings", "kind: power-loss, tells: all" + BRIEFLY);
   }
 
   @Test
   void a_test_that_hangs_convicts_the_system_only_if_it_is_still_asking() throws Exception {
     String ask = "curl -sS -m 5 http://bank:7000/";
-    String run = "run --schedule s.yaml --back-within 30s --test-timeout 12s";
-    Files.writeString(
-        folder.resolve("s.yaml"),
-        "{duration: 60s, linger: 0s, faults: [{kind: kill, nodes: n1, for: 2s}]}");
+    Path schedule = Schedules.of(folder, "kind: kill, nodes: n1, before: reply GET" + BRIEFLY);
+    String[] run = {"run", "--schedule=" + schedule, "--back-within=30s", "--test-timeout=12s"};
 
     Files.writeString(folder.resolve("test.sh"), ask + " || sleep 600");
     assertSays(5, "UNDECIDED .*had long had no connection to any node", chaos("none", run));
@@ -232,7 +233,7 @@ class OutagesIT {
 
   @Test
   void a_service_is_only_late_if_a_reset_of_its_dead_connection_brings_it_back() throws Exception {
-    String failover = "kind: failover, tells: clients";
+    String failover = "kind: failover, tells: clients" + BRIEFLY;
 
     LiveRun late =
         LiveRun.violation(
@@ -256,23 +257,26 @@ class OutagesIT {
 
   @Test
   void a_reboot_a_hang_and_an_error_status_each_show_a_bug_that_a_kill_misses() throws Exception {
-    length = "4s";
-    assertStaysBroken("hates-silence", "reboot");
-    assertStaysBroken("waits", "hang");
-    assertStaysBroken("leaks", "overloaded");
+    // The shop's listener takes a second to give up, and so does each test that fails.
+    assertStaysBroken("hates-silence", "reboot", ", until: failed >= 4, for: 2m");
+    assertStaysBroken("waits", "hang", ", until: failed >= 1, for: 2m");
+    assertStaysBroken("leaks", "overloaded", ", until: failed >= 2, for: 2m");
   }
 
   @Test
   void an_error_status_does_not_apply_to_another_protocol() throws Exception {
-    length = "3s";
+
     Files.writeString(folder.resolve("test.sh"), "sleep 0.2; curl -sS -m 5 http://shop:7000/");
 
-    assertSays(5, "UNDECIDED [^\n]*does not apply", survive("none", "kind: overloaded"));
+    assertSays(
+        5,
+        "UNDECIDED [^\n]*does not apply",
+        survive("none", "kind: overloaded, until: acknowledged >= 5, for: 2m"));
   }
 
   @Test
   void a_kill_before_a_reply_closes_the_connection_as_a_real_one_does() throws Exception {
-    assertComesBack("waits", "kind: kill, before: reply POST");
+    assertComesBack("waits", "kind: kill, before: reply POST" + BRIEFLY);
 
     String log = Files.readString(runs().resolve("latest/logs/n2.log"));
     assertTrue(log.contains("closed connection without response"), log);
@@ -282,7 +286,7 @@ class OutagesIT {
   void tests_that_never_pass_are_quoted_and_not_the_fault_that_waits_for_them() throws Exception {
     Files.writeString(folder.resolve("test.sh"), "sleep 0.5; echo 'Error: no plugin'; exit 1");
 
-    Ended run = survive("none", "kind: kill, before: reply POST");
+    Ended run = survive("none", "kind: kill, before: reply POST" + BRIEFLY);
 
     assertSays(5, "UNDECIDED (?![^\n]*never began).*no plugin", run);
   }
@@ -293,7 +297,7 @@ class OutagesIT {
         4,
         "stopped at its first violation.*or without --fail-fast.*VIOLATION After bank was down"
             + " while [^\\v]* shop exited with 1 [^\\v]*no bank at the start.*Verdict: VIOLATION",
-        chaos("tries-once", "search --only bank:late-start --fail-fast"));
+        chaos("tries-once", "search", "--only=bank:late-start", "--fail-fast"));
     String page = Files.readString(folder.resolve("runs/latest/report.html"));
     assertTrue(
         page.matches("(?s).*VIOLATION</b>.*<table>.*href=\"[^\"]*repeat[^\"]*/report.html.*"),
@@ -305,7 +309,10 @@ class OutagesIT {
     Ended run =
         chaos(
             "charges-twice",
-            "search --only 'reset before reply POST /orders on 7000 to n*' --confirm 1 --time 2m");
+            "search",
+            "--only=reset before reply POST /orders on 7000 to n*",
+            "--confirm=1",
+            "--time=5m");
 
     assertSays(4, "VIOLATION (?=[^\n]*bank had one connection reset)[^\n]*expected 1 charge", run);
   }

@@ -1,7 +1,5 @@
 package io.mq.ctl.e2e;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.e2e.Tool.Ended;
@@ -20,32 +18,31 @@ class OwnExitsIT {
       """
       cd "$(dirname "$0")"
       if [ "$MQ_NODE" = n1 ]; then mkdir started || touch restarted; exec sleep 600; fi
+      mkdir n2-started || touch n2-restarted
       until rm restarted 2>/dev/null; do sleep 0.1; done
       echo 'error: lost n1'
       exit 7
       """;
 
-  private Ended run(String policy) throws Exception {
+  private Ended run(String policy, String test) throws Exception {
     Files.writeString(folder.resolve("node.sh"), NODE);
     Path cluster =
         Files.writeString(
             folder.resolve("cluster.yaml"),
             "{nodes: 2, command: [sh, '{folder}/node.sh'], ready: 'true', keeps_data: true%s}"
                 .formatted(policy));
-    Path schedule =
-        Files.writeString(
-            folder.resolve("schedule.yaml"),
-            "{duration: %s, faults: [{at: 0s, kind: restart, nodes: n1}]}"
-                .formatted(policy.isEmpty() ? "2m" : "4s"));
+    Path schedule = Schedules.thenAcknowledging(1, folder, "kind: restart, nodes: n1");
+    Path script = Files.writeString(folder.resolve("test.sh"), "cd '" + folder + "'; " + test);
     try (Tool mqctl = new Tool()) {
       return mqctl.run(
-          "chaos run -f %s --schedule %s --runs %s -- true".formatted(cluster, schedule, folder));
+          "chaos run -f %s --schedule %s --runs %s -- sh %s"
+              .formatted(cluster, schedule, folder, script));
     }
   }
 
   @Test
   void a_node_that_stays_down_decides_the_run_at_once() throws Exception {
-    Ended run = run("");
+    Ended run = run("", "mkdir first || exit 75");
 
     LiveRun.violation(run, folder, Symptom.Kind.EXIT)
         .hasSeen(Exit.class, it -> isOfN2(it) && it.lastLines().contains("error: lost n1"))
@@ -54,10 +51,12 @@ class OwnExitsIT {
 
   @Test
   void a_restart_by_the_policy_is_named() throws Exception {
-    Ended run = run(", restart: on-failure");
+    String awaitN2 = "mkdir first || until [ -e n2-restarted ]; do sleep 0.1; done";
 
-    assertTrue(run.status() != 4, run.toString());
-    LiveRun.of(run.status(), run, folder)
+    Ended run = run(", restart: on-failure", awaitN2);
+
+    // Its nodes have no ports, so no test reaches them.
+    LiveRun.undecided(run, folder)
         .hasSeen(Exit.class, it -> isOfN2(it) && it.isRestarted())
         .isRecordedAs("exit-and-restart");
   }

@@ -50,14 +50,10 @@ class PacketFaultsIT {
   void fault_list_and_a_run_count_the_packets_of_each_link() throws Exception {
     Path file = Files.writeString(folder.resolve("cluster.yaml"), CLUSTER);
     Path schedule =
-        Files.writeString(
-            folder.resolve("schedule.yaml"),
-            """
-            duration: 4s
-            faults:
-              - {kind: lost-reply, nodes: n1, for: 4s}
-              - {kind: isolate, nodes: n2, for: 4s}
-            """);
+        Schedules.of(
+            folder,
+            "kind: lost-reply, nodes: n1, until: acknowledged >= 2, for: 2m",
+            "kind: isolate, nodes: n2, until: acknowledged >= 2, for: 2m");
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -f " + file).done();
 

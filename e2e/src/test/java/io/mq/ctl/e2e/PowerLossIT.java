@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,9 +62,11 @@ class PowerLossIT {
     return Files.writeString(folder.resolve("cluster.yaml"), text).toString();
   }
 
-  private Ended chaos(int seconds, List<String> faults, String... system) throws IOException {
-    String schedule = "duration: " + seconds + "s\nfaults:\n  - " + String.join("\n  - ", faults);
-    Path file = Files.writeString(folder.resolve("schedule.yaml"), schedule);
+  /** Each fault waits for writes that it could lose. */
+  private Ended chaos(List<String> faults, String... system) throws IOException {
+    Stream<String> afterWrites =
+        faults.stream().map(it -> "after: 0s, when: acknowledged >= 30, " + it);
+    Path file = Schedules.of(folder, afterWrites.toArray(String[]::new));
     List<String> words =
         new ArrayList<>(List.of("chaos run --workload g-set -c 2 --minimum 1".split(" ")));
     words.addAll(List.of("--schedule", file.toString(), "--runs", runs().toString()));
@@ -92,8 +95,7 @@ class PowerLossIT {
 
   @Test
   void a_server_that_does_not_sync_is_convicted_with_the_file_named() throws IOException {
-    Ended run =
-        chaos(3, List.of("{at: 2s, kind: power-loss, nodes: all}"), "-f", clusterFile(3, "no", ""));
+    Ended run = chaos(List.of("kind: power-loss, nodes: all"), "-f", clusterFile(3, "no", ""));
 
     assertLosesItsLog(run, "n1").isRecordedAs("unsynced-file");
   }
@@ -102,12 +104,11 @@ class PowerLossIT {
   void a_server_that_syncs_survives_all_faults_of_its_disk() throws IOException {
     Ended run =
         chaos(
-            6,
             List.of(
-                "{at: 1s, kind: torn-tail, nodes: n1, for: 1s}",
-                "{at: 1s, kind: disk-slow, nodes: n2, delayMillis: 20, for: 1s}",
-                "{at: 3s, kind: disk-fail, nodes: n3, for: 1s}",
-                "{at: 5s, kind: power-loss, nodes: all, drop: some}"),
+                "kind: torn-tail, nodes: n1, until: acknowledged >= 10, for: 1m",
+                "kind: disk-slow, nodes: n2, delayMillis: 20, until: acknowledged >= 10, for: 1m",
+                "kind: disk-fail, nodes: n3, until: acknowledged >= 10, for: 1m",
+                "kind: power-loss, nodes: all, drop: some"),
             "-f",
             clusterFile(3, "yes", ""));
 
@@ -125,17 +126,15 @@ class PowerLossIT {
           throws IOException {
     String[] lazy = {"-n", "1", "--maelstrom", python + " " + PROGRAM + " maelstrom no"};
 
-    LiveRun.ok(chaos(2, List.of("{at: 1s, kind: kill, nodes: n0}"), lazy), runs())
-        .hasEffective(1, "kill");
-    assertLosesItsLog(chaos(2, List.of("{at: 1s, kind: power-loss, nodes: n0}"), lazy), "n0")
+    LiveRun.ok(chaos(List.of("kind: kill, nodes: n0"), lazy), runs()).hasEffective(1, "kill");
+    assertLosesItsLog(chaos(List.of("kind: power-loss, nodes: n0"), lazy), "n0")
         .isRecordedAs("unsynced-file-of-maelstrom-node");
   }
 
   @Test
   void a_node_that_refuses_its_damaged_file_has_lost_availability_and_not_data()
       throws IOException {
-    Ended run =
-        chaos(3, List.of("{at: 2s, kind: bit-flip, nodes: n3}"), "-f", clusterFile(3, "yes", ""));
+    Ended run = chaos(List.of("kind: bit-flip, nodes: n3"), "-f", clusterFile(3, "yes", ""));
 
     LiveRun.undecided(run, runs())
         .hasSeen(

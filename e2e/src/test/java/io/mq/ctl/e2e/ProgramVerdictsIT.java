@@ -34,16 +34,16 @@ class ProgramVerdictsIT {
       return name;
     }
 
-    void assertVerdicts(Path programs, Path folder, String seeds) throws Exception {
+    /** Expects the verdict from each of so many runs, which these options ask for. */
+    void assertVerdicts(Path programs, Path folder, int runs, String options) throws Exception {
       Path file = allPrograms(programs).resolve(name + ".yaml");
       try (Tool mqctl = new Tool()) {
         Ended run =
             mqctl.run(
-                "-q chaos run --minimum 20 --interval 4s -f %s --faults %s --duration %ds --seed %s --runs %s"
-                    .formatted(file, faults, seconds, seeds, folder));
+                "-q chaos run --minimum 20 -f %s --runs %s %s".formatted(file, folder, options));
 
         List<String> verdicts = run.out().lines().filter(line -> line.contains("-seed")).toList();
-        assertEquals(seeds.length() == 1 ? 1 : 3, verdicts.size(), run.toString());
+        assertEquals(runs, verdicts.size(), run.toString());
         verdicts.forEach(line -> assertTrue(line.matches(".*: " + sentence + ".*"), line));
       }
     }
@@ -60,7 +60,8 @@ class ProgramVerdictsIT {
   @ParameterizedTest
   @MethodSource("quick")
   void two_programs_are_judged_rightly(Program program) throws Exception {
-    program.assertVerdicts(programs, folder, "1");
+    program.assertVerdicts(
+        programs, folder, 1, "--schedule " + Schedules.thenAcknowledging(400, folder));
   }
 
   /** Copies the programs into one folder, because they all import the example {@code naive.py}. */

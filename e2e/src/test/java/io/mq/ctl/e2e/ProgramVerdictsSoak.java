@@ -36,6 +36,11 @@ class ProgramVerdictsSoak {
   @ParameterizedTest
   @MethodSource("all")
   void all_programs_are_judged_rightly_with_three_seeds(Program program) throws Exception {
-    program.assertVerdicts(programs, folder, "1..3");
+    program.assertVerdicts(
+        programs,
+        folder,
+        3,
+        "--seed 1..3 --interval 4s --faults %s --duration %ds"
+            .formatted(program.faults(), program.seconds()));
   }
 }

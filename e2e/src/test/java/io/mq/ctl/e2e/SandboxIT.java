@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.history.HistoryReader;
+import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -238,7 +240,7 @@ class SandboxIT {
     mqctl.run("cluster up -f " + file(text)).done();
     Path log = mqctl.folder("default").resolve("n1/data/set.log");
     Process run =
-        mqctl.begin("chaos run --workload g-set -c 1 --faults none --duration 5s --runs " + folder);
+        mqctl.begin("chaos run --workload g-set -c 1 --faults none --duration 4m --runs " + folder);
     waitFor("the load has begun").until(() -> log.toFile().length() > 100);
 
     ProcessHandle.of(mqctl.sidecarPid("default")).orElseThrow().destroyForcibly();
@@ -260,12 +262,16 @@ class SandboxIT {
     mqctl.run("put orders first").done();
     assertEquals("first", mqctl.run("get orders").done());
 
-    String run =
-        "chaos run --cluster naive --faults isolate --interval 1s --duration 4s --runs " + folder;
+    String served = "when: acknowledged >= 20, until: acknowledged > 5 or failed > 5 or unknown > 5";
+    Path schedule = Schedules.of(folder, served + ", kind: isolate, nodes: n1, for: 2m");
+    String run = "chaos run --cluster naive --schedule " + schedule + " --runs " + folder;
     // Whether a run this short meets the program's bugs is up to chance.
     String said = mqctl.run(run).toString();
     assertTrue(Pattern.compile("affected [1-9]\\d* of \\d+ packets").matcher(said).find(), said);
-    assertTrue(Pattern.compile("operations \\([1-9]\\d* done").matcher(said).find(), said);
+    assertTrue(
+        HistoryReader.read(folder.resolve("latest/history.jsonl")).operations().stream()
+            .anyMatch(it -> it.process().startsWith("c") && it.outcome() == Operation.Outcome.OK),
+        said);
   }
 
   /** Go protects its cache of modules like this, and root would not notice. */

@@ -24,9 +24,8 @@ class SandboxedMqnodeIT {
     Path file =
         Files.writeString(folder.resolve("one.yaml"), example.replace("nodes: 3", "nodes: 1"));
     Path schedule =
-        Files.writeString(
-            folder.resolve("schedule.yaml"),
-            "{duration: 10s, faults: [{at: 6s, kind: power-loss, nodes: n1, for: 1s}]}");
+        Schedules.thenAcknowledging(
+            20, folder, "when: acknowledged >= 200, kind: power-loss, nodes: n1");
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -f " + file).done();
       mqctl.run("topic create t --timeout 1m").done();
@@ -34,8 +33,6 @@ class SandboxedMqnodeIT {
       mqctl.run("", "put", "t", message, message).done();
       Path data = mqctl.folder("default").resolve("n1/data/queues");
       assertTrue(Files.exists(data.resolve("segment-0000000002.log")), "the log has a second file");
-      // A cold node on a busy machine would answer too little for a verdict.
-      mqctl.run("bench get --prefill 300 --batch 1 --warmup 0s -d 2m").done();
 
       Ended run = mqctl.run("chaos run --minimum 20 --schedule " + schedule + " --runs " + folder);
 

@@ -107,6 +107,8 @@ class ServerCalibrationIT {
       Path folder, String style, String bug, String workload, ThrowingConsumer<JsonObject> check)
       throws Throwable {
     RequiredProgram.find("python3");
+    // No client then works at n1, so that each acknowledgement has escaped its isolation.
+    boolean escapes = List.of("hidden", "around").contains(style);
     Path cluster = folder.resolve("cluster.yaml");
     Files.writeString(
         cluster,
@@ -114,7 +116,7 @@ class ServerCalibrationIT {
         nodes: 3
         peers_dial: port
         command: [sh, -c, 'exec %s python3 "$0" %s %s {port} $(case {node} in n2) echo {n1.peer_port};; n3) echo {n1.%s};; esac)', '%s']
-        client: [python3, '%5$s', client]
+        client: [python3, '%5$s', client%7$s]
         workload: %6$s
         """
             .formatted(
@@ -123,15 +125,15 @@ class ServerCalibrationIT {
                 bug,
                 style.equals("around") ? "port" : "peer_port",
                 SERVER,
-                workload));
-    Path schedule = folder.resolve("schedule.yaml");
-    // A hidden caller waits while all processes are searched, which takes seconds on a busy
-    // machine.
-    int seconds = style.equals("hidden") ? 7 : 2;
-    Files.writeString(
-        schedule,
-        "duration: %ds\nfaults: [{at: 1s, kind: isolate, nodes: n1, for: %ds}]"
-            .formatted(seconds + 2, seconds));
+                workload,
+                escapes ? ", n3" : ""));
+    String end =
+        escapes
+            ? "acknowledged >= 10"
+            : bug.equals("alone") ? "acknowledged >= 200" : "unknown > 0";
+    Path schedule =
+        Schedules.of(
+            folder, "when: acknowledged >= 60, kind: isolate, nodes: n1, for: 30s, until: " + end);
     int seeds = Integer.parseInt(System.getenv().getOrDefault("CALIBRATION_SEEDS", "1"));
     for (int seed = 1; seed <= seeds; seed++) {
       try (Tool mqctl = new Tool()) {

@@ -3,6 +3,7 @@ package io.mq.ctl.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.e2e.Tool.Ended;
 import java.nio.file.Files;
@@ -32,8 +33,15 @@ class StormIT {
       assertSays(
           4,
           "Showed a failure: cut-leader.*VIOLATION [^\\n]*(cut off|cut-leader)",
-          mqctl.shell(
-              folder, "mqctl chaos search -n 3 --only 'storm cut-leader' --fail-fast --rate 50"));
+          mqctl.run(
+              "",
+              "chaos",
+              "search",
+              "--nodes=3",
+              "--only=storm cut-leader",
+              "--fail-fast",
+              "--rate=50",
+              "--runs=" + folder));
     }
   }
 
@@ -60,26 +68,28 @@ class StormIT {
       Files.writeString(
           folder.resolve(file),
           Files.readString(example.resolve(file))
+              .replace("workload:", "env: {NO_CACHE: '1'}\nworkload:")
               .replace("log = open(", "is_stuck = os.path.exists('log')\nlog = open(")
               .replace(
                   "else self.forward(",
                   "else {'type': 'error', 'code': 11} if is_stuck else self.forward("));
     }
-    Files.writeString(
-        folder.resolve("kill.yaml"),
-        "{duration: 2m, linger: 3s, faults: [{at: 5s, kind: kill, nodes: n3}]}");
+    Path schedule = Schedules.of(folder, "when: acknowledged >= 100, kind: kill, nodes: n3");
+
     try (Tool mqctl = new Tool()) {
       Ended run =
-          mqctl.shell(
-              folder,
-              "NO_CACHE=1 mqctl chaos run -f cluster.yaml --schedule kill.yaml -c 3 --rate 40"
-                  + " --back-within 10s");
+          mqctl.run(
+              "chaos run -f %s --schedule %s --runs %s -c 3 --rate 40 --back-within 10s"
+                  .formatted(folder.resolve("cluster.yaml"), schedule, folder));
 
-      // If the machine has starved mqctl, the same observation leaves the run undecided.
-      assertSays(
-          run.status() == 5 ? 5 : 4,
-          "n3 acknowledged requests before the faults, but none since",
-          run);
+      LiveRun.unjudged(run, folder)
+          .hasSeen(
+              Recovery.Healed.class,
+              it ->
+                  it.recovery()
+                      .problem()
+                      .startsWith("n3 acknowledged requests before the faults, but none since"))
+          .isRecordedAs("replica-refuses-after-restart");
     }
   }
 }

@@ -40,12 +40,9 @@ class SystemsIT {
     RequiredProgram.find("etcd");
     Path cluster = Tool.root().resolve("e2e/src/test/resources/io/mq/ctl/e2e/etcd-on-proxies.yaml");
 
-    Ended run =
-        judge(
-            folder,
-            cluster.toString(),
-            "lin-kv",
-            schedule(folder, "isolate", "leader", "8s", "11s"));
+    // At this rate, that takes longer than the old leader needs to notice that it is alone.
+    String fault = "kind: isolate, nodes: leader, until: acknowledged >= 300, for: 2m";
+    Ended run = judge(folder, cluster.toString(), "lin-kv", withFault(folder, fault));
 
     LiveRun.ok(run, folder).hasEffective(1, "isolate").isRecordedAs("linearizable");
     assertTrue(
@@ -63,7 +60,7 @@ class SystemsIT {
             folder,
             "postgresql/cluster.yaml",
             "lin-kv",
-            "-c 3 " + schedule(folder, "isolate", "leader", "4s", "6s"));
+            "-c 3 " + withFault(folder, "kind: isolate, nodes: leader, for: 4s"));
 
     LiveRun.ok(run, folder).hasEffective(1, "isolate");
     History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
@@ -138,8 +135,8 @@ class SystemsIT {
               "python3 " + program,
               "--workload",
               "lin-kv",
-              "--duration",
-              "5s",
+              "--schedule",
+              Schedules.thenAcknowledging(300, folder).toString(),
               "--runs",
               folder.toString());
 
@@ -184,12 +181,9 @@ class SystemsIT {
     }
   }
 
-  /** Returns the options for a run with one fault, which begins after a second. */
-  static String schedule(Path folder, String kind, String nodes, String time, String duration)
-      throws IOException {
-    String fault = "{at: 1s, kind: %s, nodes: %s, for: %s}".formatted(kind, nodes, time);
-    Path file = folder.resolve("schedule.yaml");
-    Files.writeString(file, "duration: " + duration + "\nfaults: [" + fault + "]\n");
+  /** Returns the options for a run in which the system serves before and after one fault. */
+  static String withFault(Path folder, String fault) throws IOException {
+    Path file = Schedules.thenAcknowledging(30, folder, "when: acknowledged >= 30, " + fault);
     return "--rate 100 --minimum 20 --schedule " + file;
   }
 

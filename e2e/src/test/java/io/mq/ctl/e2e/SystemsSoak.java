@@ -3,7 +3,7 @@ package io.mq.ctl.e2e;
 import static io.mq.ctl.e2e.SystemsIT.EXAMPLES;
 import static io.mq.ctl.e2e.SystemsIT.judge;
 import static io.mq.ctl.e2e.SystemsIT.logs;
-import static io.mq.ctl.e2e.SystemsIT.schedule;
+import static io.mq.ctl.e2e.SystemsIT.withFault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -36,7 +36,7 @@ class SystemsSoak {
             folder,
             "etcd/cluster.yaml",
             "g-set",
-            "-c 3 " + schedule(folder, "wipe", "n2", "1s", "4s"));
+            "-c 3 " + withFault(folder, "kind: wipe, nodes: n2, for: 1s"));
 
     LiveRun.ok(run, folder).hasEffective(1, "wipe");
     assertTrue(logs(folder).contains("removed member"), () -> logs(folder));
@@ -53,7 +53,11 @@ class SystemsSoak {
             .replace("client.py", zookeeper().resolve("client.py").toString()));
 
     Ended run =
-        judge(folder, cluster.toString(), "g-set", schedule(folder, "kill", "leader", "1s", "10s"));
+        judge(
+            folder,
+            cluster.toString(),
+            "g-set",
+            withFault(folder, "kind: kill, nodes: leader, for: 1s"));
 
     LiveRun.ok(run, folder).hasEffective(1, "kill");
   }

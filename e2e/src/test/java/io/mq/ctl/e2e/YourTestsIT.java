@@ -31,14 +31,14 @@ class YourTestsIT {
       ready: "{port}"
       """;
 
-  /** Writes a key and expects to read it a moment later. */
+  /** Writes a key once for each cluster, and expects to read it ever after. */
   private static final String WRITE_AND_READ =
       """
       redis() { redis-cli -e -h "$MQ_N1_HOST" -p "$MQ_N1_PORT" "$@"; }
-      redis set "key-$$" saved || exit 75
-      sleep 1
-      until value=$(redis get "key-$$" 2>/dev/null); do sleep 0.1; done
-      [ "$value" = saved ] || { echo "key-$$ is gone"; exit 1; }
+      written="$(dirname "$0")/written-$MQ_CLUSTER"
+      [ -e "$written" ] || { redis set key saved && : > "$written"; } || exit 75
+      until value=$(redis get key 2>/dev/null); do sleep 0.1; done
+      [ "$value" = saved ] || { echo "the key is gone"; exit 1; }
       """;
 
   private static void assertSays(int status, String text, Ended run) {
@@ -51,12 +51,13 @@ class YourTestsIT {
     RequiredProgram.find("redis-server");
     Path cluster = Files.writeString(folder.resolve("cluster.yaml"), REDIS);
     Path test = Files.writeString(folder.resolve("test.sh"), WRITE_AND_READ);
+    Path schedule = Schedules.thenAcknowledging(2, folder, "kind: kill, nodes: n1");
     Path latest = folder.resolve("latest");
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
-              "chaos run -f %s --runs %s --faults kill --interval 1500ms --duration 6s -- sh %s"
-                  .formatted(cluster, folder, test));
+              "chaos run -f %s --runs %s --schedule %s -- sh %s"
+                  .formatted(cluster, folder, schedule, test));
 
       LiveRun.violation(run, folder, Symptom.Kind.TEST_FAILS)
           .hasSeen(Course.Control.class, Course.Control::hasPassed)
@@ -118,11 +119,14 @@ class YourTestsIT {
         curl --noproxy '*' -sS "$MQ_N1_URL/topic" && sleep 0.2
         """);
     assertTrue(driver.toFile().setExecutable(true));
+    Path schedule =
+        Schedules.thenAcknowledging(
+            2, folder, "when: acknowledged >= 1, kind: pause, nodes: n1, for: 300ms");
     try (Tool mqctl = new Tool()) {
       Ended run =
           mqctl.run(
-              "chaos run -n 1 --faults pause --interval 1s --duration 3s --runs %s --tests %s"
-                  .formatted(folder, driver.getParent()));
+              "chaos run -n 1 --schedule %s --runs %s --tests %s"
+                  .formatted(schedule, folder, driver.getParent()));
 
       assertSays(0, "not tested: sometimes \"full\"", run);
       assertEquals(
@@ -148,9 +152,9 @@ class YourTestsIT {
             "{nodes: 1, command: [python3, '{folder}/server.py', '{ip}', '{port}'], ready: '{port}', keeps_data: true%s}"
                 .formatted(more));
     Path schedule =
-        Files.writeString(
-            folder.resolve("schedule.yaml"),
-            "{duration: 3s, faults: [{at: 2s, kind: kill, nodes: n1, for: 1s}]}");
+        Schedules.of(
+            folder,
+            "at: 2s, kind: kill, nodes: n1, until: failed > 0 or acknowledged > 0, for: 2m");
     try (Tool mqctl = new Tool()) {
       String run =
           "chaos run -f %s --schedule %s --runs %s --availability 0 -- sh -c "

@@ -1,8 +1,8 @@
-"""A server for the calibration of verdicts: relay-server.py STYLE BUG PORT PRIMARY_PORT, or client.
+"""A server for the calibration of verdicts: relay-server.py STYLE BUG PORT PRIMARY_PORT, or client [NODE].
 
 n1 has no PRIMARY_PORT and holds all data. The others pass each request on to it, which is correct for every workload.
 The style says how the process that does so hides where it came from. With the bug "alone", that process answers by
-itself once n1 is slow. A port may have a host before it.
+itself once n1 is slow. A port may have a host before it. A client with a NODE sends the workload of n1 there instead.
 """
 
 import collections
@@ -129,12 +129,13 @@ def client():
             addresses = body["addresses"]
             print("client", body["node_id"], "is ready", file=sys.stderr, flush=True)
         else:
+            asked = sys.argv[2] if len(sys.argv) > 2 and node == "n1" and body["type"] != "status" else node
             try:
-                connections[node] = connections.get(node) or connect(addresses[node])
-                connections[node][0].sendall(json.dumps(body).encode() + b"\n")
-                reply = json.loads(connections[node][1].readline())
+                connections[asked] = connections.get(asked) or connect(addresses[asked])
+                connections[asked][0].sendall(json.dumps(body).encode() + b"\n")
+                reply = json.loads(connections[asked][1].readline())
             except (OSError, ValueError):
-                connections.pop(node, None)
+                connections.pop(asked, None)
                 reply = {"code": 0}
         reply.update(type="error" if "code" in reply else body["type"] + "_ok", in_reply_to=body["msg_id"])
         print(json.dumps({"src": node, "dest": message["src"], "body": reply}), flush=True)

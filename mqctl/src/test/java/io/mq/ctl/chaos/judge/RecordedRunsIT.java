@@ -70,6 +70,9 @@ class RecordedRunsIT {
                   + " was killed\\.(?!.*on-failure)"),
           new Words(
               "exit-and-restart", "n2 exited with 7 and was started again by its restart policy"),
+          new Words(
+              "replica-refuses-after-restart",
+              "^VIOLATION .*n3 acknowledged requests before the faults, but none since"),
           new Words("missed-vanishing", "^VIOLATION After bank vanished"),
           new Words("missed-power-loss", "^VIOLATION After bank lost power"),
           new Words(

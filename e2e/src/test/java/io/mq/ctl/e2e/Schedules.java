@@ -1,0 +1,33 @@
+package io.mq.ctl.e2e;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Writes schedules that end at an event, so that a run does as much on a busy machine as on an idle
+ * one. Each fault is given as the fields between its braces.
+ */
+final class Schedules {
+
+  private Schedules() {}
+
+  /** Returns a schedule that ends with its last fault. */
+  static Path of(Path folder, String... faults) throws IOException {
+    return write(folder, "linger: 0s", faults);
+  }
+
+  /** Returns a schedule that ends when so many operations were acknowledged after its faults. */
+  static Path thenAcknowledging(int operations, Path folder, String... faults) throws IOException {
+    return write(folder, "until: acknowledged >= " + operations, faults);
+  }
+
+  /** Only a test that fails reaches the duration. */
+  private static Path write(Path folder, String end, String... faults) throws IOException {
+    String list = Stream.of(faults).map(it -> "{" + it + "}").collect(Collectors.joining(", "));
+    return Files.writeString(
+        folder.resolve("planned.yaml"), "duration: 4m\n%s\nfaults: [%s]\n".formatted(end, list));
+  }
+}
