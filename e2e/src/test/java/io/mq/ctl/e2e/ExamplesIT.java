@@ -14,10 +14,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,41 +31,25 @@ class ExamplesIT {
     assertTrue(files.size() >= 2, files.toString());
     try (Tool mqctl = new Tool()) {
       for (Path file : files) {
-        mqctl.run("", "cluster", "up", "--dry-run", "-f", onFreePorts(file).toString()).done();
+        mqctl
+            .run("", "cluster", "up", "--dry-run", "-f", onFreePorts(file, temporary).toString())
+            .done();
       }
     }
   }
 
-  @TestFactory
-  @Tag("soak")
-  @Tag("share-5")
-  Stream<DynamicTest> every_cluster_file_starts_a_cluster_that_serves() throws IOException {
-    return clusterFiles()
-        .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> serves(file)));
-  }
-
-  private static Stream<Path> clusterFiles() throws IOException {
+  static Stream<Path> clusterFiles() throws IOException {
     return files("clusters", "")
         .filter(file -> OS.LINUX.isCurrentOs() || !file.endsWith("sandbox.yaml"));
   }
 
-  private void serves(Path file) throws Exception {
-    try (Tool mqctl = new Tool()) {
-      mqctl.run("", "cluster", "up", "--name", "demo", "-f", onFreePorts(file).toString()).done();
-      mqctl.run("topic create t").done();
-      mqctl.run("put t hello").done();
-      assertEquals("hello", mqctl.run("get t").done());
-      mqctl.run("cluster down demo --purge").done();
-    }
-  }
-
   /** Ports that a file names may be taken on the machine that runs this. */
-  private Path onFreePorts(Path file) throws IOException {
+  static Path onFreePorts(Path file, Path folder) throws IOException {
     String text = Files.readString(file);
     Matcher ports = PORT.matcher(text);
     Iterator<Integer> free = RealCluster.freePorts((int) ports.results().count()).iterator();
     String changed = ports.replaceAll(found -> found.group(1) + free.next());
-    return Files.writeString(temporary.resolve(file.getFileName()), changed);
+    return Files.writeString(folder.resolve(file.getFileName()), changed);
   }
 
   @Test

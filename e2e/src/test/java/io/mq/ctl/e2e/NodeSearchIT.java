@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,19 +25,20 @@ class NodeSearchIT {
 
   @TempDir Path folder;
 
-  private Path oneNode() throws IOException {
+  private static Path oneNode(Path folder) throws IOException {
     return Files.writeString(
         folder.resolve("one.yaml"), Files.readString(EXAMPLE).replace("nodes: 3", "nodes: 1"));
   }
 
   /** Lets a search run out of time once, and then continues it to its verdict. */
-  private Ended search(Tool mqctl) throws Exception {
-    Ended begun = search(mqctl, "10s");
-    return begun.status() == 5 ? search(mqctl, "1h") : begun;
+  static Ended search(Tool mqctl, Path folder) throws Exception {
+    Ended begun = search(mqctl, folder, "10s");
+    return begun.status() == 5 ? search(mqctl, folder, "1h") : begun;
   }
 
-  private Ended search(Tool mqctl, String time) throws Exception {
-    List<String> words = new ArrayList<>(List.of("chaos", "search", "-f", oneNode().toString()));
+  private static Ended search(Tool mqctl, Path folder, String time) throws Exception {
+    List<String> words =
+        new ArrayList<>(List.of("chaos", "search", "-f", oneNode(folder).toString()));
     words.addAll(List.of("--runs=" + folder.resolve("runs"), "--time=" + time, "--confirm=1"));
     words.addAll(List.of("--rate=100", "--clients=2"));
     words.addAll(List.of("--only=kill before rename *.snap.*", "--skip=restart"));
@@ -48,7 +48,7 @@ class NodeSearchIT {
   @Test
   void a_node_survives_a_kill_before_it_renames_a_snapshot() throws Exception {
     try (Tool mqctl = new Tool()) {
-      Ended run = search(mqctl);
+      Ended run = search(mqctl, folder);
 
       assertEquals(0, run.status(), run.toString());
       String points = Files.readString(folder.resolve("runs/latest/points.tsv"));
@@ -73,24 +73,11 @@ class NodeSearchIT {
           mqctl.runProgram(
               mqctl.launcher(),
               "chaos run -f %s --schedule %s --back-within 1h --rate 100 -c 2 --runs %s"
-                  .formatted(oneNode(), schedule, folder)
+                  .formatted(oneNode(folder), schedule, folder)
                   .split(" "));
 
       assertEquals(4, run.status(), run.toString());
       assertTrue(run.out().matches("(?s).*n1 exited with \\d+ and stayed down.*"), run.toString());
-    }
-  }
-
-  /** The first snapshot has no older one, so this takes the search's second pass. */
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void a_node_that_deletes_its_old_snapshot_first_does_not() throws Exception {
-    try (Tool mqctl = new Tool(MutantProgram.environment(folder, "deletes-snapshot-early"))) {
-      Ended run = search(mqctl);
-
-      assertEquals(4, run.status(), run.toString());
-      assertTrue(run.out().contains("n1 was killed before \"rename "), run.toString());
     }
   }
 }

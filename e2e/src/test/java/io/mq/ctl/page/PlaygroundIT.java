@@ -16,7 +16,6 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,14 +87,7 @@ class PlaygroundIT {
     assertSameTraces(10, folder);
   }
 
-  @Test
-  @Tag("soak")
-  @Tag("long")
-  void so_have_a_hundred(@TempDir Path folder) throws Exception {
-    assertSameTraces(100, folder);
-  }
-
-  private void assertSameTraces(int seeds, Path folder) throws Exception {
+  static void assertSameTraces(int seeds, Path folder) throws Exception {
     Path traces = folder.resolve("traces");
     Process commandLine =
         new ProcessBuilder(
