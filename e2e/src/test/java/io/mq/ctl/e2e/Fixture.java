@@ -3,7 +3,7 @@ package io.mq.ctl.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.Zips;
+import io.mq.ctl.Releases;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
@@ -16,31 +16,11 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The files that a release wrote, unpacked into the state of a tool; see {@code scripts/fixtures}.
  */
 record Fixture(Tool mqctl, Path folder) {
-
-  private static final Path ARCHIVES = Tool.root().resolve("mqctl/src/test/releases");
-
-  /** Returns the numbers of all releases. */
-  static List<String> releases() throws IOException {
-    try (Stream<Path> files = Files.list(ARCHIVES)) {
-      return files
-          .map(file -> file.getFileName().toString())
-          .filter(name -> name.matches("[0-9.]+\\.zip"))
-          .map(name -> name.replace(".zip", ""))
-          .sorted()
-          .toList();
-    }
-  }
-
-  /** The files of the releases up to 0.6 include no search and no crash test. */
-  static List<String> releasesWithUnfinishedWork() throws IOException {
-    return releases().stream().filter(release -> !release.matches("0\\.[1-6]")).toList();
-  }
 
   /** The release's cluster becomes the cluster {@code default}. */
   static Fixture unpack(String release, Tool mqctl) throws IOException {
@@ -52,9 +32,7 @@ record Fixture(Tool mqctl, Path folder) {
 
   /** Returns the folder {@code fixture} in the tool's state. */
   static Path unpackFiles(String release, Tool mqctl) throws IOException {
-    Path folder = mqctl.state().resolve("fixture");
-    Zips.unpack(ARCHIVES.resolve(release + ".zip"), folder);
-    return folder;
+    return Releases.unpack(release, mqctl.state().resolve("fixture"));
   }
 
   Path data(String node) {
@@ -68,7 +46,7 @@ record Fixture(Tool mqctl, Path folder) {
 
   /** Does the same with the requests that the last release has served in a new cluster. */
   static void replayRequests(String url) throws IOException, InterruptedException {
-    replay(ARCHIVES.resolve("requests.jsonl"), url);
+    replay(Releases.FOLDER.resolve("requests.jsonl"), url);
   }
 
   private static void replay(Path transcript, String url) throws IOException, InterruptedException {

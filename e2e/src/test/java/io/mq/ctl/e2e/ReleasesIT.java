@@ -4,32 +4,64 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Releases;
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.drive.run.RunSpec;
+import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
+import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.crash.store.Checkpoint;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.DataLayout;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** This version opens what each release wrote, and answers as that release did. */
+/**
+ * This version opens what each release wrote, and answers as that release did. Only the files of
+ * the oldest and the newest release get processes here; {@link ReleasesSoak} gives them to the
+ * others. {@code SearchFolderIT} continues the search of each release in virtual time.
+ */
 class ReleasesIT {
 
-  private static final String RELEASES = "io.mq.ctl.e2e.Fixture#releases";
-  private static final String RELEASES_WITH_UNFINISHED_WORK =
-      "io.mq.ctl.e2e.Fixture#releasesWithUnfinishedWork";
+  private static final String ALL = "io.mq.ctl.Releases#all";
+  private static final String WITH_UNFINISHED_WORK = "io.mq.ctl.Releases#withUnfinishedWork";
+
+  static List<String> oldestAndNewest() throws IOException {
+    return ends(Releases.all());
+  }
+
+  static List<String> oldestAndNewestWithUnfinishedWork() throws IOException {
+    return ends(Releases.withUnfinishedWork());
+  }
+
+  static List<String> between() throws IOException {
+    return withoutEnds(Releases.all());
+  }
+
+  static List<String> betweenWithUnfinishedWork() throws IOException {
+    return withoutEnds(Releases.withUnfinishedWork());
+  }
+
+  private static List<String> ends(List<String> releases) {
+    return List.of(releases.getFirst(), releases.getLast());
+  }
+
+  private static List<String> withoutEnds(List<String> releases) {
+    return releases.subList(1, releases.size() - 1);
+  }
 
   @ParameterizedTest
-  @MethodSource(RELEASES)
+  @MethodSource("oldestAndNewest")
   void a_stopped_cluster_comes_up_with_its_messages_leases_and_sessions(String release)
       throws Exception {
     try (Tool mqctl = new Tool()) {
@@ -49,9 +81,35 @@ class ReleasesIT {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("between")
+  void the_stopped_cluster_of_each_other_release_comes_up_in_this_jvm(String release)
+      throws Exception {
+    try (Tool mqctl = Tool.embedded()) {
+      Fixture fixture = Fixture.unpack(release, mqctl);
+
+      mqctl.run("cluster up").done();
+
+      fixture.replay("cluster.jsonl", "default");
+      assertFalse(Files.exists(fixture.data("n1").resolve(DataLayout.OLD_FILES)));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("between")
+  void the_backup_of_each_other_release_is_restored_in_this_jvm(String release) throws Exception {
+    try (Tool mqctl = Tool.embedded(Map.of("MQ_OPEN", "true"))) {
+      Fixture fixture = new Fixture(mqctl, Fixture.unpackFiles(release, mqctl));
+
+      mqctl.run("cluster up restored -n 1 --from " + fixture.folder().resolve("backup")).done();
+
+      fixture.replay("backup.jsonl", "restored");
+    }
+  }
+
   @Test
   void the_requests_that_the_last_release_served_get_its_answers() throws Exception {
-    try (Tool mqctl = new Tool()) {
+    try (Tool mqctl = Tool.embedded()) {
       mqctl.run("cluster up -n 1").done();
 
       Fixture.replayRequests(mqctl.clientUrls("default").getFirst());
@@ -59,7 +117,7 @@ class ReleasesIT {
   }
 
   @ParameterizedTest
-  @MethodSource(RELEASES_WITH_UNFINISHED_WORK)
+  @MethodSource("oldestAndNewestWithUnfinishedWork")
   void an_unfinished_search_goes_on_in_its_folder_and_tries_no_outage_twice(String release)
       throws Exception {
     RequiredProgram.find("curl");
@@ -86,35 +144,55 @@ class ReleasesIT {
   }
 
   @ParameterizedTest
-  @MethodSource(RELEASES_WITH_UNFINISHED_WORK)
-  void an_unfinished_crash_test_goes_on_and_a_finding_can_be_rebuilt(String release)
-      throws Exception {
+  @MethodSource("oldestAndNewestWithUnfinishedWork")
+  void an_unfinished_crash_test_goes_on(String release) throws Exception {
     try (Tool mqctl = new Tool();
         UnfinishedWork work = new UnfinishedWork(release, "crash-test", mqctl)) {
       JsonObject result = Json.parse(work.run("./crash-test --time 5m").done());
-      work.run("mqctl chaos rebuild found/*-crash 1 --into state").done();
 
       assertTrue(result.number("passed_earlier") > 0, result.toString());
       assertEquals("OK", result.text("verdict"));
       assertEquals(Map.of("done", 18L, "total", 18L), result.object("states").fields());
-      assertEquals(0, Files.size(work.folder().resolve("state/f")));
     }
   }
 
   @ParameterizedTest
-  @MethodSource(RELEASES)
-  void a_run_can_be_checked_reported_and_shrunk(String release) throws Exception {
+  @MethodSource(WITH_UNFINISHED_WORK)
+  void a_crash_test_has_a_checkpoint_like_one_that_goes_on_and_its_finding_can_be_rebuilt(
+      String release, @TempDir Path folder) throws Exception {
+    Path saved = Releases.unpack(release, folder.resolve("saved")).resolve("crash-test");
+    Path newest = Releases.unpack(Releases.all().getLast(), folder.resolve("newest"));
+    Path continued = onlyEntry(newest.resolve("crash-test/runs")).resolve("checkpoint.txt");
+    List<String> digest = Files.readAllLines(continued).subList(0, 1);
+
+    Checkpoint expected = Checkpoint.find(newest.resolve("crash-test/runs"), digest).orElseThrow();
+    Checkpoint found = Checkpoint.find(saved.resolve("runs"), digest).orElseThrow();
+
+    assertEquals(expected.start(), found.start());
+    assertEquals(expected.recording(), found.recording());
+    assertFalse(Collections.disjoint(expected.passed(), found.passed()), found.toString());
     try (Tool mqctl = new Tool()) {
-      Path folder = Fixture.unpack(release, mqctl).folder();
-      Path run = folder.resolve("run");
-      Path verdict = run.resolve("verdict.json");
-      String program = Tool.naiveProgram().toString();
-      Files.writeString(
-          verdict,
-          Files.readString(verdict).replace("RELEASE/examples/programs/naive.yaml", program));
+      Path finding = onlyEntry(saved.resolve("found"));
+      mqctl.run("chaos rebuild %s 1 --into %s/state".formatted(finding, folder)).done();
+    }
+    assertEquals(0, Files.size(folder.resolve("state/f")));
+  }
+
+  private static Path onlyEntry(Path folder) throws IOException {
+    List<Path> entries = LocalFiles.entries(folder);
+    assertEquals(1, entries.size(), entries.toString());
+    return entries.getFirst();
+  }
+
+  @ParameterizedTest
+  @MethodSource(ALL)
+  void a_run_can_be_checked_and_reported_and_says_how_to_repeat_it(String release)
+      throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Path run = unpackRun(release, mqctl);
 
       Tool.Ended checked = mqctl.run("chaos check -o json " + run.resolve("history.jsonl"));
-      JsonObject then = Json.parse(Files.readString(folder.resolve("check.json")));
+      JsonObject then = Json.parse(Files.readString(run.resolveSibling("check.json")));
       for (String field : List.of("verdict", "accounting")) {
         Fixture.assertContains(
             then.fields().get(field), Json.parse(checked.out()).fields().get(field), checked.out());
@@ -122,13 +200,40 @@ class ReleasesIT {
       assertEquals(4, mqctl.run("chaos check " + run).status());
       mqctl.run("chaos report " + run).done();
       assertTrue(Files.readString(run.resolve("report.html")).contains("LOST"));
+
+      // This is what chaos shrink reads.
+      RunFolder folder = RunFolder.open(run);
+      String again = RunSpec.read(folder).command("small.yaml");
+      assertTrue(again.contains(Tool.naiveProgram() + " -c 2 --rate 40"), again);
+      assertTrue(folder.readVerdict().texts("kinds").contains("LOST"));
+      assertEquals(1, ScheduleFile.readSaved(folder.schedule(), _ -> {}).faults().size());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("oldestAndNewest")
+  void a_run_can_be_shrunk(String release) throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Path run = unpackRun(release, mqctl);
+
       JsonObject shrunk =
           Json.parse(mqctl.run("chaos shrink -o json --time 1ms --repeat 1 " + run).done());
+
       assertTrue(
           shrunk.fields().keySet().containsAll(List.of("faults_left", "failed", "schedule")));
       assertEquals(1, shrunk.number("faults_before"));
       assertTrue(shrunk.text("again").contains("-c 2 --rate 40"), shrunk.toString());
     }
+  }
+
+  /** Returns the folder of a release's run, which then names the program in this checkout. */
+  private static Path unpackRun(String release, Tool mqctl) throws IOException {
+    Path verdict = Fixture.unpackFiles(release, mqctl).resolve("run/verdict.json");
+    String program = Tool.naiveProgram().toString();
+    Files.writeString(
+        verdict,
+        Files.readString(verdict).replace("RELEASE/examples/programs/naive.yaml", program));
+    return verdict.getParent();
   }
 
   @Test
@@ -176,41 +281,6 @@ class ReleasesIT {
         assertEquals(pids, mqctl.pids("default"));
       }
       mqctl.run("put t m").done();
-    }
-  }
-
-  @Test
-  @Tag("soak")
-  @Tag("share-8")
-  void a_conversion_that_is_killed_at_random_moments_is_completed_by_the_next() throws Exception {
-    Random random = new Random(31);
-    for (int round = 0; round < 10; round++) {
-      try (Tool mqctl = new Tool()) {
-        Fixture fixture = Fixture.unpack("0.1", mqctl);
-        List<String> command =
-            new ArrayList<>(List.of(Tool.root() + "/mqnode/bin/mqnode", "convert"));
-        Stream.of("n1", "n2", "n3").forEach(node -> command.add(fixture.data(node).toString()));
-        // Most of its time is the start of the JVM, so the moment is counted from one of its steps.
-        Path step =
-            fixture
-                .data("n" + (1 + random.nextInt(3)))
-                .resolve(random.nextBoolean() ? "converting" : DataLayout.OLD_FILES);
-        Process process = new ProcessBuilder(command).start();
-        while (process.isAlive() && !Files.exists(step)) {
-          Thread.sleep(1);
-        }
-        Thread.sleep(random.nextInt(5));
-        process.destroyForcibly();
-        System.out.println(
-            "killed after "
-                + mqctl.folder("default").relativize(step)
-                + ", exit code "
-                + process.waitFor());
-
-        mqctl.run("cluster up").done();
-
-        fixture.replay("cluster.jsonl", "default");
-      }
     }
   }
 }

@@ -45,10 +45,6 @@ final class UnfinishedWork implements AutoCloseable {
     }
   }
 
-  Path folder() {
-    return FOLDER;
-  }
-
   Tool.Ended run(String line) throws IOException, InterruptedException {
     return mqctl.shell(FOLDER, line);
   }

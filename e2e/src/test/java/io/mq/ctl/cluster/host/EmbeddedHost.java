@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -76,10 +77,12 @@ public final class EmbeddedHost implements Host, NodeRunner {
     NodeProgram program = new NodeProgram.Mqnode(Path.of("mqnode"), environment);
     folder.tls().prepare(state, node);
     List<String> command = program.command(folder, state, node);
+    Map<String, String> variables = new TreeMap<>(state.setup().environment());
+    variables.putAll(program.variables(folder, state, node));
     EmbeddedNode started =
         EmbeddedNode.start(
             command.subList(1, command.size()),
-            program.variables(folder, state, node),
+            variables,
             folder.logFile(node.id()),
             state.timing(node).filter(it -> it.electionMinMillis() >= NEVER_MILLIS).isPresent());
     NODES.put(new Address(node), new Started(folder, started));

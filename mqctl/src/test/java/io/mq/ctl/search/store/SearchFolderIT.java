@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.Releases;
 import io.mq.ctl.search.Model;
 import io.mq.ctl.search.Models;
 import io.mq.ctl.search.SimulatedSearch;
@@ -17,7 +18,9 @@ import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.store.InputList.Source;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
+import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +35,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Which searches are continued, and that they lose nothing on the way. */
 class SearchFolderIT {
@@ -371,5 +377,39 @@ class SearchFolderIT {
         screen);
     assertTrue(search.call(HOURS).progress().isFinished());
     assertEquals(List.of("n1", "back in 1 s (12)", "back in 1 s"), Stories.column(search, 0));
+  }
+
+  @ParameterizedTest
+  @MethodSource("io.mq.ctl.Releases#withUnfinishedWork")
+  void the_search_of_each_release_keeps_its_kill_and_tries_only_the_pause(String release)
+      throws IOException {
+    runs = Releases.unpack(release, runs).resolve("search/runs");
+    Path state = LocalFiles.entries(runs).getFirst().resolve(SearchFolder.STATE);
+    // Real inputs depend on the current folder of the process. ReleasesIT compares them.
+    Fingerprint inputs =
+        new Fingerprint(Map.of(), _ -> INPUTS, Optional.empty(), list("3", List.of()));
+    JsonObject json = Json.parse(Files.readString(state));
+    json.fields()
+        .put("inputs", Json.fields(json.has("salt") ? inputs.salted(json.text("salt")) : INPUTS));
+    Files.writeString(state, Json.write(json.fields()));
+    Model model = new Model("app", 150).nodes(1);
+    Options options = options("kill,pause", "points");
+
+    try (SearchFolder folder = open(model, options, inputs)) {
+      SimulatedSearch search = new SimulatedSearch(model, 1, options).from(folder.saved());
+
+      assertEquals(state.getParent(), folder.path(), said.toString());
+      assertEquals(List.of("n1:pause"), search.result().asMap().get("left"));
+      assertTrue(search.call(HOURS).verdict().startsWith("OK"), search.verdict());
+      assertEquals(
+          List.of("n1:pause"),
+          search.jobs.stream()
+              .flatMap(it ->
+                  it.job().task() instanceof Task.Try(var attempts, _)
+                      ? attempts.stream()
+                      : Stream.empty())
+              .map(Attempt::key)
+              .toList());
+    }
   }
 }
