@@ -229,7 +229,11 @@ class ComposeIT {
     Path schedule =
         Files.writeString(
             folder.resolve("schedule.yaml"),
-            "{duration: 3s, faults: [{at: 1s, kind: power-loss, nodes: primary}]}");
+            """
+            duration: 5m
+            linger: 0s
+            faults: [{kind: power-loss, nodes: primary, before: reply INCR, times: 2, for: 0s}]
+            """);
 
     Ended run =
         mqctl.run(

@@ -19,8 +19,27 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Types the commands of the guides on HTTP, users, faults, your own Raft, and courses. */
 class GuidesIT {
 
+  static final String RAFT = "docs/testing/raft.md";
+
+  /** Elects a node that then hears from no other, reads from it, and restarts it. */
+  private static final String RAFT_PROBE =
+      """
+      import raft
+      raft.COMMIT_SECONDS = 0
+      raft.print = lambda *_, **__: None
+      node = raft.Raft("n1", ["n2", "n3"])
+      with node.lock:
+          node.election_time = 0
+          node.tick()
+          node.on_reply("n2", node.request_for("n2"), {"term": 1, "granted": True})
+          assert node.role == "leader"
+          read = node.serve({"type": "read", "key": "k"})
+      vote = raft.Raft("n1", ["n2", "n3"]).disk.vote
+      print("answers alone," if "value" in read else "refuses,", "keeps" if vote else "forgets", "its vote")
+      """;
+
   /** A command, and what the guide shows below it. */
-  private record Step(String command, String shown) {}
+  record Step(String command, String shown) {}
 
   @Test
   void each_command_of_the_http_guide_prints_what_the_guide_shows() throws Exception {
@@ -54,58 +73,58 @@ class GuidesIT {
     }
   }
 
+  /** Makes the copy of examples/raft in which the guide works, and returns its folder. */
+  static Path copyRaft(Tool mqctl) throws IOException, InterruptedException {
+    RequiredProgram.find("python3");
+    Files.createSymbolicLink(mqctl.state().resolve("examples"), Tool.root().resolve("examples"));
+    return Path.of(mqctl.shell(mqctl.state(), blocks(RAFT, "sh").getFirst() + "pwd").done());
+  }
+
+  private static Path copyFixedRaft(Tool mqctl) throws IOException, InterruptedException {
+    Path folder = copyRaft(mqctl);
+    for (String diff : blocks(RAFT, "diff")) {
+      apply(diff, folder.resolve("raft.py"));
+    }
+    return folder;
+  }
+
   @Test
-  void the_raft_guide_finds_both_bugs_and_does_not_find_them_after_their_fixes() throws Exception {
-    String page = "docs/testing/raft.md";
-    List<Step> searches = steps(page);
-    List<String> diffs = blocks(page, "diff");
-    assertEquals(3, searches.size());
-
+  void the_raft_of_the_guide_has_both_bugs_until_their_fixes_are_applied() throws Exception {
+    List<String> diffs = blocks(RAFT, "diff");
+    String probe = "rm -f state.json && python3 -B probe.py";
     try (Tool mqctl = new Tool()) {
-      Files.createSymbolicLink(mqctl.state().resolve("examples"), Tool.root().resolve("examples"));
-      String copy = blocks(page, "sh").getFirst();
-      Path folder = Path.of(mqctl.shell(mqctl.state(), copy + "pwd").done());
+      Path folder = copyRaft(mqctl);
+      Files.writeString(folder.resolve("probe.py"), RAFT_PROBE);
 
-      Ended before = mqctl.shell(folder, searches.getFirst().command());
-
-      assertEquals(4, before.status(), before.toString());
-      String logs = before.out().replaceFirst("(?s).*\n  logs: (\\S+).*", "$1");
-      String merged = Files.readString(folder.resolve(logs));
-      // These two lines come in either order, because a new leader can answer the stale read
-      // before mqctl has polled its log again. StoryTest checks the order with its own clock.
-      assertTrue(hasLine(merged, "n\\d +\\| term \\d+: became leader"), merged);
-      assertTrue(hasLine(merged, "mqctl \\| read .*<- the violation"), merged);
-
+      assertEquals("answers alone, forgets its vote", mqctl.shell(folder, probe).done());
       apply(diffs.getFirst(), folder.resolve("raft.py"));
-      // What had failed comes first, so a shorter search shows the same.
-      Ended after = mqctl.shell(folder, searches.get(1).command().replace(" 2m", " 30s"));
-
-      assertEquals(5, after.status(), after.toString());
-      assertTrue(after.toString().contains("raft.py has changed"), after.toString());
-      assertTrue(after.out().endsWith("Verdict: UNDECIDED (unfinished)\n"), after.toString());
-
-      apply(diffs.get(1), folder.resolve("raft.py"));
-      Ended forgetful = mqctl.shell(folder, searches.getLast().command());
-
-      assertEquals(4, forgetful.status(), forgetful.toString());
-      assertTrue(forgetful.out().contains("(One Vote per Term, "), forgetful.toString());
-
+      assertEquals("refuses, forgets its vote", mqctl.shell(folder, probe).done());
       apply(diffs.getLast(), folder.resolve("raft.py"));
-      Ended sound = mqctl.shell(folder, searches.getLast().command() + " --time 15s");
+      assertEquals("refuses, keeps its vote", mqctl.shell(folder, probe).done());
+    }
+  }
 
-      assertTrue(List.of(0, 5).contains(sound.status()), sound.toString());
+  /** {@link GuidesSoak} gives them the time to find the bugs. */
+  @Test
+  void the_searches_of_the_raft_guide_begin_and_plan_the_storms_that_it_shows() throws Exception {
+    List<Step> searches = steps(RAFT);
+    try (Tool mqctl = new Tool()) {
+      Path folder = copyFixedRaft(mqctl);
+
+      Ended all = mqctl.shell(folder, searches.get(1).command().replace(" 2m", " 100ms"));
+      Ended one = mqctl.shell(folder, searches.getLast().command() + " --time 100ms");
+
+      assertTrue(searches.get(1).command().startsWith(searches.getFirst().command()));
+      assertEquals(List.of(5, 5), List.of(all.status(), one.status()), all + "\n" + one);
+      assertTrue(all.out().matches("(?s).*Left: .*storm cut-leader.*"), all.toString());
+      assertTrue(one.out().matches("(?s).*Left: .*storm blackout.*"), one.toString());
     }
   }
 
   @Test
   void the_fixed_raft_is_not_accused_if_its_user_wipes_a_node_during_a_run() throws Exception {
     try (Tool mqctl = new Tool()) {
-      Files.createSymbolicLink(mqctl.state().resolve("examples"), Tool.root().resolve("examples"));
-      String copy = blocks("docs/testing/raft.md", "sh").getFirst();
-      Path folder = Path.of(mqctl.shell(mqctl.state(), copy + "pwd").done());
-      for (String diff : blocks("docs/testing/raft.md", "diff")) {
-        apply(diff, folder.resolve("raft.py"));
-      }
+      Path folder = copyFixedRaft(mqctl);
 
       Ended run =
           mqctl.shell(
@@ -145,11 +164,7 @@ class GuidesIT {
     }
   }
 
-  private static boolean hasLine(String log, String afterItsTime) {
-    return log.lines().anyMatch(line -> line.matches("[0-9:.]+ " + afterItsTime));
-  }
-
-  private static void apply(String diff, Path file) throws IOException {
+  static void apply(String diff, Path file) throws IOException {
     String old = diff.replaceAll("(?m)^\\+.*\n|^[ -]", "");
     String text = Files.readString(file);
     assertTrue(text.contains(old), old);
@@ -160,7 +175,7 @@ class GuidesIT {
     return text.replaceAll("(\"\\d+-\\d+)-[0-9a-f]+\"", "$1\"").strip();
   }
 
-  private static List<Step> steps(String page) throws IOException {
+  static List<Step> steps(String page) throws IOException {
     List<Step> steps = new ArrayList<>();
     for (String block : blocks(page, "console")) {
       Pattern.compile("(?ms)^\\$ (.*?)\n(.*?)(?=^\\$ |\\z)")
