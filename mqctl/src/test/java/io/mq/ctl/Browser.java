@@ -33,6 +33,7 @@ public final class Browser implements AutoCloseable {
   /** The sizes of window in which the pages must work. */
   public enum Window {
     DESKTOP(1440, 900),
+    SMALL(800, 600),
     PHONE(360, 560),
     PHONE_SIDEWAYS(844, 390);
 

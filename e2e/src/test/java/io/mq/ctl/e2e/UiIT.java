@@ -49,6 +49,7 @@ class UiIT {
   private final OkHttpClient http =
       new OkHttpClient.Builder().followRedirects(false).readTimeout(LONG).build();
   private static Tool mqctl;
+  private static Browser page;
   private Process ui;
   private HttpUrl link;
 
@@ -60,7 +61,20 @@ class UiIT {
 
   @AfterAll
   static void stop_them() throws Exception {
-    mqctl.close();
+    try (Tool _ = mqctl) {
+      if (page != null) {
+        page.close();
+      }
+    }
+  }
+
+  /** Opens the link in the browser that all tests share. */
+  private void show(Browser.Window window) throws Exception {
+    if (page == null) {
+      page = Browser.open("data:,", window);
+    }
+    page.resize(window);
+    page.go(link.toString());
   }
 
   @BeforeEach
@@ -84,6 +98,9 @@ class UiIT {
 
   @AfterEach
   void end_it() throws Exception {
+    if (page != null) {
+      page.go("data:,"); // The page would lose its server.
+    }
     ui.destroy();
     ui.waitFor();
     http.connectionPool().evictAll();
@@ -158,36 +175,36 @@ class UiIT {
 
   @Test
   void a_person_breaks_and_mends_the_cluster_with_mouse_and_keyboard() throws Exception {
-    try (Browser page = Browser.open(link.toString(), 1440, 900)) {
-      String old =
-          waitFor("a leader on the page")
-              .until(() -> page.evaluate(SAYS).toString(), says -> says.contains(" leads "))
-              .split(" ")[0];
+    show(Browser.Window.DESKTOP);
+    String old =
+        waitFor("a leader on the page")
+            .until(() -> page.evaluate(SAYS).toString(), says -> says.contains(" leads "))
+            .split(" ")[0];
 
-      page.click("[data-node=" + old + "] .hit");
-      page.key("k");
-      page.awaitTrue(LEADS + " && !" + SAYS + ".startsWith('" + old + "')");
-      mend(page);
-      page.awaitTrue(TOLD + " !== '…'");
+    page.click("[data-node=" + old + "] .hit");
+    page.key("k");
+    page.awaitTrue(LEADS + " && !" + SAYS + ".startsWith('" + old + "')");
+    mend();
+    page.awaitTrue(TOLD + " !== '…'");
 
-      page.drag(500, 420, 1390, 420);
-      page.click("#menu button");
-      // The links show as cut before all nodes have the fault, and a heal could overtake it.
-      page.awaitTrue("/^Cut /.test(%s) && /6 links are cut/.test(%s)".formatted(TOLD, TO_MEND));
-      mend(page);
+    page.drag(500, 420, 1390, 420);
+    page.click("#menu button");
+    // The links show as cut before all nodes have the fault, and a heal could overtake it.
+    page.awaitTrue("/^Cut /.test(%s) && /6 links are cut/.test(%s)".formatted(TOLD, TO_MEND));
+    mend();
 
-      page.click("#client");
-      page.awaitTrue("!document.getElementById('menu').hidden");
-      page.key("Enter");
-      page.awaitTrue("/Put 1 message/.test(%s)".formatted(TOLD));
-      assertEquals("hello", mqctl.run("get orders --timeout 1m").done());
-      assertEquals(Optional.empty(), page.error());
-    }
+    page.click("#client");
+    page.awaitTrue("!document.getElementById('menu').hidden");
+    page.key("Enter");
+    page.awaitTrue("/Put 1 message/.test(%s)".formatted(TOLD));
+    assertEquals("hello", mqctl.run("get orders --timeout 1m").done());
+    assertEquals(Optional.empty(), page.error());
   }
 
   @Test
   void a_small_window_shows_every_repair_and_the_legend() throws Exception {
-    try (Browser page = Browser.open(link.toString(), 800, 600)) {
+    show(Browser.Window.SMALL);
+    try {
       mqctl.run("fault add block --from n1 --to n2").done();
       mqctl.run("pause n5").done();
       page.awaitTrue("/Resume.*Mend/.test(%s)".formatted(TO_MEND));
@@ -212,7 +229,8 @@ class UiIT {
 
   @Test
   void on_a_phone_a_person_splits_the_cluster_by_keyboard_and_looks_back() throws Exception {
-    try (Browser page = Browser.open(link.toString(), Browser.Window.PHONE)) {
+    show(Browser.Window.PHONE);
+    try {
       page.awaitTrue(LEADS);
       assertEquals(List.of(), page.crowdedNodes());
 
@@ -235,7 +253,8 @@ class UiIT {
 
   @Test
   void when_the_text_beside_a_button_changes_then_the_button_keeps_the_focus() throws Exception {
-    try (Browser page = Browser.open(link.toString(), 1440, 900)) {
+    show(Browser.Window.DESKTOP);
+    try {
       mqctl.run("fault add block --from n1 --to n2").done();
       page.awaitTrue("/1 link is cut/.test(%s)".formatted(TO_MEND));
       page.evaluate("document.querySelector('#mend button').focus()");
@@ -260,21 +279,20 @@ class UiIT {
       mqctl.run("pause n1").done();
       mqctl.run("wait leader 2m").done();
       open_the_live_view();
-      try (Browser page = Browser.open(link.toString(), 1440, 900)) {
-        page.awaitTrue("/Resume/.test(%s)".formatted(TO_MEND));
-        page.awaitTrue("/^n5, down, .*queue unknown$/.test(%s)".formatted(LABEL.formatted("n5")));
-        page.awaitTrue(SAID.formatted("/^n2 -> n3 blocked/", "t < live.now.openedAt"));
-        page.awaitTrue(SAID.formatted("/^pause n1/", "t < live.now.openedAt"));
+      show(Browser.Window.DESKTOP);
+      page.awaitTrue("/Resume/.test(%s)".formatted(TO_MEND));
+      page.awaitTrue("/^n5, down, .*queue unknown$/.test(%s)".formatted(LABEL.formatted("n5")));
+      page.awaitTrue(SAID.formatted("/^n2 -> n3 blocked/", "t < live.now.openedAt"));
+      page.awaitTrue(SAID.formatted("/^pause n1/", "t < live.now.openedAt"));
 
-        long term = ((Number) page.evaluate("live.state.nodes.n2.term")).longValue();
-        mqctl.run("resume n1").done();
-        page.awaitTrue("/follows/.test(%s)".formatted(LABEL.formatted("n1")));
+      long term = ((Number) page.evaluate("live.state.nodes.n2.term")).longValue();
+      mqctl.run("resume n1").done();
+      page.awaitTrue("/follows/.test(%s)".formatted(LABEL.formatted("n1")));
 
-        // On a busy machine, n1 may win a later term.
-        String leadsOldTerm = "t > live.now.openedAt && parseInt(says.split(' ').pop()) < " + term;
-        assertEquals(false, page.evaluate(SAID.formatted("/^n1 is elected/", leadsOldTerm)));
-        assertEquals(Optional.empty(), page.error());
-      }
+      // On a busy machine, n1 may win a later term.
+      String leadsOldTerm = "t > live.now.openedAt && parseInt(says.split(' ').pop()) < " + term;
+      assertEquals(false, page.evaluate(SAID.formatted("/^n1 is elected/", leadsOldTerm)));
+      assertEquals(Optional.empty(), page.error());
     } finally {
       mqctl.run("resume all").done();
       mqctl.run("heal").done();
@@ -285,7 +303,7 @@ class UiIT {
   /**
    * Presses the first button for repairs. It moves with the text above, so a click could miss it.
    */
-  private static void mend(Browser page) throws Exception {
+  private static void mend() throws Exception {
     page.evaluate("document.querySelector('#mend button').focus()");
     page.key("Enter");
     page.awaitTrue(NOTHING_TO_MEND);
