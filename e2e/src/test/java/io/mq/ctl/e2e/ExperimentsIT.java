@@ -1,10 +1,13 @@
 package io.mq.ctl.e2e;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.RequiredProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -17,15 +20,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The experiments that tell lost work from late work, and a broken system from tests that block
- * themselves.
+ * themselves. They mostly wait, and so run side by side. No other class may run beside them, because
+ * the searches of one JVM share their store of images.
  */
 @EnabledOnOs(OS.LINUX)
 @Timeout(600)
-@Execution(ExecutionMode.CONCURRENT) // They mostly wait for their limits.
 class ExperimentsIT {
 
   /** Its first order after a restart is shipped once it has been asked for so often. */
-  private static final String SHOP =
+  static final String SHOP =
       """
       import http.server, os, sys
       delays, orders = [int(sys.argv[2])] * os.path.exists("started"), {}
@@ -46,7 +49,7 @@ class ExperimentsIT {
       http.server.ThreadingHTTPServer(("" if sys.argv[3] == "true" else "127.0.0.1", int(sys.argv[1])), Shop).serve_forever()
       """;
 
-  private static final String POLLS =
+  static final String POLLS =
       """
       set -e
       url=$MQ_N1_URL/orders/$(date +%s%N)
@@ -58,37 +61,14 @@ class ExperimentsIT {
       echo "not shipped"; exit 1
       """;
 
-  /** The same, but only if it was killed while it wrote its ledger. */
-  private static final String SHOP_WITH_LEDGER =
-      SHOP.replace("exists(\"started\")", "exists(\"busy\")")
-          .replace(
-              "def do_POST(self):",
-              """
-              def do_POST(self):
-                      os.makedirs("busy", exist_ok=True)
-                      with open("ledger", "a") as ledger: ledger.write(self.path)
-                      os.rmdir("busy")
-              """);
-
-  private static final String SLEEPS =
-      POLLS.replace("for attempt in 1 2 3", "sleep 0.5; for attempt in 1");
-
-  /** On a busy machine, the start of a second curl would look like a sleep. */
-  private static final String CHECKS_AT_ONCE =
-      """
-      set -e
-      url=$MQ_N1_URL/orders/$(date +%s%N)
-      answers=$(curl --fail-early -fsS -X POST $url --next -fsS -H "Authorization: sesame" $url)
-      [ $answers = okshipped ] || { echo "not shipped"; exit 1; }
-      """;
-
   @TempDir Path folder;
 
   private String search(int delay, boolean hasSandbox, String test) throws Exception {
-    return search(SHOP, "n1:kill", delay, hasSandbox, test);
+    return search(folder, SHOP, List.of("--only=n1:kill"), delay, hasSandbox, test);
   }
 
-  private String search(String shop, String only, int delay, boolean hasSandbox, String test)
+  static String search(
+      Path folder, String shop, List<String> selection, int delay, boolean hasSandbox, String test)
       throws Exception {
     RequiredProgram.find("python3");
     RequiredProgram.find("curl");
@@ -99,18 +79,20 @@ class ExperimentsIT {
         "{nodes: 1, sandbox: %s, keeps_data: true, ready: '{port}', command: 'python3 -I {folder}/shop.py {port} %d %1$s'}"
             .formatted(hasSandbox, delay));
     try (Tool mqctl = new Tool()) {
-      return mqctl
-          .shell(
-              folder,
-              "mqctl chaos search -f cluster.yaml --only "
-                  + only
-                  + " --for 1s --back-within 15s"
-                  + " --confirm 1 --jobs 1 -- sh test.sh; grep -rl sesame runs; true")
-          .out();
+      String command =
+          "chaos search -f %1$s/cluster.yaml --runs %1$s/runs --for 1s --back-within 15s --confirm 1 --jobs 1"
+              .formatted(folder);
+      List<String> words = new ArrayList<>(List.of(command.split(" ")));
+      words.addAll(selection);
+      words.addAll(List.of("--", "sh", folder.resolve("test.sh").toString()));
+      String result = mqctl.run("", words.toArray(String[]::new)).out();
+      assertEquals("", mqctl.shell(folder, "grep -rl sesame runs; test $? != 2").done());
+      return result;
     }
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void work_that_is_never_done_is_lost_and_the_token_that_showed_it_is_in_no_file()
       throws Exception {
     String result = search(1_000, true, POLLS);
@@ -120,6 +102,7 @@ class ExperimentsIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void work_that_is_only_late_is_ok() throws Exception {
     String result = search(4, true, POLLS);
 
@@ -128,25 +111,8 @@ class ExperimentsIT {
         result.contains("Not checked: wrong answers, because no fault was tried at a"), result);
   }
 
-  @Test
-  void a_test_that_sleeps_too_briefly_does_not_convict_a_shop_that_is_late() throws Exception {
-    String only = "'kill before write ledger after write' --skip power-loss,restart";
-
-    String result = search(SHOP_WITH_LEDGER, only, 3, true, SLEEPS);
-
-    assertTrue(result.contains("not shipped") && result.contains("\nOK "), result);
-  }
-
-  @Test
-  void nor_does_a_test_that_checks_at_once_and_its_failure_stays_a_question() throws Exception {
-    String only = "'kill before write ledger after write' --skip power-loss,restart";
-
-    String result = search(SHOP_WITH_LEDGER, only, 3, true, CHECKS_AT_ONCE);
-
-    assertTrue(result.contains("not shipped") && result.contains("Verdict: UNDECIDED"), result);
-  }
-
   @ParameterizedTest
+  @Execution(ExecutionMode.CONCURRENT)
   @ValueSource(booleans = {true, false})
   void tests_that_miss_their_clean_up_do_not_convict_the_system(boolean hasSandbox)
       throws Exception {

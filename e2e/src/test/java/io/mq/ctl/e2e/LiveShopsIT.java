@@ -120,10 +120,9 @@ class LiveShopsIT {
     try (Tool mqctl = new Tool()) {
       return LiveRun.of(
           exitCode,
-          mqctl.shell(
-              folder,
-              "mqctl chaos run -f cluster.yaml --schedule s.yaml --back-within 60s"
-                  + " -- python3 -I shop.py test"),
+          mqctl.run(
+              "chaos run -f %1$s/cluster.yaml --schedule %1$s/s.yaml --back-within 60s --runs %1$s/runs -- python3 -I %1$s/shop.py test"
+                  .formatted(folder)),
           folder.resolve("runs"));
     }
   }

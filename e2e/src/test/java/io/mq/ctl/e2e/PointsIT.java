@@ -98,16 +98,18 @@ class PointsIT {
   @Test
   void a_fault_that_never_struck_proves_nothing_and_one_that_cannot_fit_is_refused()
       throws Exception {
-    String run = "mqctl -q chaos run -f cluster.yaml --schedule s.yaml -- python3 test_bank.py";
+    String run =
+        "-q chaos run -f %1$s/cluster.yaml --schedule %1$s/s.yaml --runs %1$s/runs -- python3 %1$s/test_bank.py"
+            .formatted(folder);
     String schedule =
         "duration: 60s\nlinger: 0s\nfaults: [{kind: %s, before: unlink x, within: 1s}]";
 
     Files.writeString(folder.resolve("s.yaml"), schedule.formatted("kill"));
-    LiveRun.undecided(shell(run), folder.resolve("runs"))
+    LiveRun.undecided(mqctl.run(run), folder.resolve("runs"))
         .hasSeen(Cued.FaultMissed.class, Cued.FaultMissed::wasArmed)
         .isRecordedAs("point-never-came");
     Files.writeString(folder.resolve("s.yaml"), schedule.formatted("reset"));
-    assertSays(2, "reset cannot strike before \"unlink x\": it needs a request or", shell(run));
+    assertSays(2, "reset cannot strike before \"unlink x\": it needs a request or", mqctl.run(run));
   }
 
   @Test

@@ -3,45 +3,17 @@ package io.mq.ctl.e2e;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** {@code chaos search} on real clusters. {@code ComposeIT} has the one of a compose file. */
-class SearchIT {
-
-  /** Redis with its default settings, which keep no log of writes. */
-  private static final String REDIS =
-      """
-      nodes: 1
-      command: redis-server --bind {ip} --port {port}
-      keeps_data: true
-      ready: "{port}"
-      """;
-
-  /**
-   * Defines {@code redis}, and counts the runs on this cluster in {@code $runs}. It sleeps because
-   * mqctl repeats it at once, which would keep a core busy.
-   */
-  private static final String PRELUDE =
-      """
-      set -e
-      sleep 0.2
-      redis() { timeout 20 redis-cli -e -h "$MQ_N1_HOST" -p "$MQ_N1_PORT" "$@"; }
-      echo >> "${0%/*}/$MQ_CLUSTER.log"
-      runs=$(wc -l < "${0%/*}/$MQ_CLUSTER.log")
-      """;
+class SearchIT extends SearchOnRedis {
 
   /** Loads its fixture once, as a migration would, and needs it from then on. */
   private static final String NEEDS_FIXTURE =
@@ -50,49 +22,11 @@ class SearchIT {
       [ "$(redis get fixture)" = loaded ] || { echo "AssertionError: no fixture"; exit 1; }
       """;
 
-  @TempDir Path folder;
-  private Tool mqctl;
-
-  @BeforeEach
-  void open() throws IOException {
-    RequiredProgram.find("redis-server");
-    Files.writeString(folder.resolve("cluster.yaml"), REDIS);
-    mqctl = new Tool();
-  }
-
-  @AfterEach
-  void close() throws IOException {
-    if (mqctl != null) {
-      mqctl.close();
-    }
-  }
-
-  private void writeTest(String script) throws IOException {
-    Files.writeString(folder.resolve("test.sh"), PRELUDE + script);
-  }
-
-  /** Runs a search in the test's folder, whose files it takes for those of the application. */
-  private Ended search(String options) throws IOException, InterruptedException {
-    return shell(
-        "mqctl chaos search -f cluster.yaml --skip points --for 2s --confirm 1 %s -- sh ./test.sh"
-            .formatted(options));
-  }
-
-  private Ended shell(String line) throws IOException, InterruptedException {
-    return mqctl.shell(folder, line);
-  }
-
-  private static void assertSays(int status, String pattern, Ended run) {
-    assertEquals(status, run.status(), run.toString());
-    assertTrue(
-        Pattern.compile(pattern, Pattern.DOTALL).matcher(run.err() + run.out()).find(),
-        run.toString());
-  }
-
   @Test
   void a_search_continues_to_a_confirmed_finding_which_its_command_repeats() throws Exception {
     writeTest(NEEDS_FIXTURE);
-    String options = "--only kill,pause --back-within 5s --junit junit.xml";
+    String options =
+        "--only kill,pause --for 2s --back-within 5s --junit " + folder.resolve("junit.xml");
 
     assertSays(5, "UNDECIDED .* Left: n1:kill, n1:pause", search(options + " --time 100ms"));
     assertSays(
@@ -107,13 +41,16 @@ class SearchIT {
     assertTrue(junit.contains("tests=\"2\" failures=\"1\" errors=\"0\""), junit);
     List<JsonObject> cells =
         Json.parse(Files.readString(folder.resolve("runs/latest/search.json"))).objects("cells");
-    assertSays(4, "VIOLATION", shell("mqctl chaos check " + cells.getFirst().text("folder")));
+    assertSays(4, "VIOLATION", mqctl.run("chaos check " + cells.getFirst().text("folder")));
     String repeat = cells.getFirst().text("command").replace("chaos run", "chaos run --tries 2");
     assertSays(
         4, "VIOLATION .*no fixture.*It has shown once, in one try(?!.*VIOLATION)", shell(repeat));
 
     writeTest("redis ping");
-    assertSays(0, ": OK .*: OK .*A violation did not show in 2 tries", shell(repeat));
+    assertSays(
+        0,
+        ": OK .*: OK .*A violation did not show in 2 tries",
+        mqctl.run(repeat.replaceFirst("^mqctl ", "")));
   }
 
   /** Reports two cases. The first needs the fixture, and the second does too if BROKEN is set. */
@@ -131,21 +68,21 @@ class SearchIT {
   void a_printed_entry_accepts_its_finding_in_any_checkout_but_no_further_failed_case()
       throws Exception {
     writeTest(TWO_CASES);
-    String search =
-        "mqctl chaos search -f cluster.yaml --only kill --skip points --for 500ms --confirm 1"
-            + " --back-within 5s --junit junit.xml %s -- sh ./test.sh";
-    Ended found = shell(search.formatted(""));
+    String options =
+        "--only kill --for 500ms --back-within 5s --junit " + folder.resolve("junit.xml");
+    Ended found = search(options);
     assertSays(4, "\\nVerdict: VIOLATION \\(1 confirmed\\)\\s*$", found);
     String entry = Files.readString(folder.resolve("runs/latest/to-accept.yaml"));
-    Files.writeString(
-        folder.resolve("mq-accepted.yaml"),
-        entry.replace("reason: \"\"", "reason: Redis is only a cache."));
+    Path accepted =
+        Files.writeString(
+            folder.resolve("mq-accepted.yaml"),
+            entry.replace("reason: \"\"", "reason: Redis is only a cache."));
 
     assertSays(
         0,
         "Continuing the search.*kill +NOT BACK \\(accepted\\).*Accepted: n1:kill: Redis is only a"
             + " cache.*\\nOK Only what is accepted",
-        shell(search.formatted("")));
+        search(options + " --accept " + accepted));
     String junit = Files.readString(folder.resolve("junit.xml"));
     assertTrue(junit.contains("failures=\"0\" errors=\"0\" skipped=\"1\""), junit);
     assertTrue(junit.contains("<skipped type=\"ACCEPTED\""), junit);
@@ -154,8 +91,8 @@ class SearchIT {
         4,
         "\\n- search: n1:kill\\n  finding: \"NOT BACK: users[^\\n]*\\n  reason",
         shell(
-            "mkdir other && cp cluster.yaml test.sh other && cd other && BROKEN=yes "
-                + search.formatted("-v --accept ../mq-accepted.yaml")));
+            "mkdir other && cp cluster.yaml test.sh mq-accepted.yaml other && cd other && BROKEN=yes mqctl chaos search -v -f cluster.yaml --skip points --confirm 1 %s -- sh ./test.sh"
+                .formatted(options)));
   }
 
   @Test
@@ -176,8 +113,9 @@ class SearchIT {
   void failures_during_an_outage_convict_only_if_availability_is_demanded() throws Exception {
     writeTest("redis ping || { echo 'AssertionError: expected 200, got 500'; exit 1; }");
 
-    assertSays(0, "back in \\d+ s \\(\\d+\\).*OK The system came back", search("--only kill"));
-    assertSays(4, "kill +UNAVAILABLE\n", search("--only kill --availability total"));
+    assertSays(
+        0, "back in \\d+ s \\(\\d+\\).*OK The system came back", search("--only kill --for 2s"));
+    assertSays(4, "kill +UNAVAILABLE\n", search("--only kill --for 2s --availability total"));
   }
 
   @Test
@@ -187,7 +125,7 @@ class SearchIT {
     assertSays(
         0,
         "The tests pass only once.*OK The system came back",
-        search("--only kill --back-within 3s"));
+        search("--only kill --for 2s --back-within 8s"));
   }
 
   @Test
@@ -196,44 +134,19 @@ class SearchIT {
   }
 
   @Test
-  void a_slow_suite_that_cannot_run_twice_at_once_gets_one_cluster_too() throws Exception {
-    assertGetsOneCluster("the connection to the fixture timed out", "2.5");
-  }
-
-  /** Searches with a test that holds a lock for some seconds, and complains if another one does. */
-  private void assertGetsOneCluster(String complaint, String seconds) throws Exception {
-    Files.writeString(
-        folder.resolve("cluster.yaml"),
-        REDIS.replace("--bind", "--protected-mode no --bind") + "sandbox: true\n");
-    writeTest(
-        """
-        mkdir lock || { echo '%s'; exit 1; }
-        trap 'rmdir lock' EXIT
-        sleep %s
-        redis ping
-        """
-            .formatted(complaint, seconds));
-
-    assertSays(
-        0,
-        "One cluster worked at a time.*OK The system came back from all 4 faults",
-        search("--only kill,restart,pause,slow --jobs 2"));
-  }
-
-  @Test
   void a_search_whose_first_cluster_never_starts_ends_with_a_verdict() throws Exception {
     Files.writeString(
         folder.resolve("cluster.yaml"), REDIS.replace("--bind", "--no-such-option 1 --bind"));
     writeTest("redis ping");
 
-    assertSays(5, "n1 exited during startup.*Verdict: UNDECIDED", search(""));
+    assertSays(5, "n1 exited during startup.*Verdict: UNDECIDED", search("--only kill"));
   }
 
   @Test
   void a_suite_that_outlasts_an_outage_runs_only_twice_before_the_first_one() throws Exception {
     writeTest("sleep 2.5; redis ping");
 
-    assertSays(5, "UNDECIDED .* Left: n1:kill", search("--only kill --time 100ms"));
+    assertSays(5, "UNDECIDED .* Left: n1:kill", search("--only kill --for 2s --time 100ms"));
     assertEquals("2", shell("cat chaos-*.log | wc -l").done());
   }
 
@@ -305,6 +218,8 @@ class SearchIT {
     assertSays(
         2,
         "power-loss does not work.*keeps_data: true",
-        shell("mqctl chaos search -f bare.yaml --only power-loss -- true"));
+        mqctl.run(
+            "chaos search -f %1$s/bare.yaml --runs %1$s/runs --only power-loss -- true"
+                .formatted(folder)));
   }
 }

@@ -41,19 +41,9 @@ class SuiteAndServicesIT {
             """
                 .formatted(nodes));
     try (Tool mqctl = new Tool()) {
-      return mqctl.runProgram(
-          mqctl.launcher(),
-          "chaos",
-          "search",
-          "-f",
-          file.toString(),
-          "--only=" + cell,
-          "--confirm=1",
-          "--jobs=1",
-          "--runs=" + folder.resolve("runs"),
-          "--",
-          "sh",
-          folder.resolve("test.sh").toString());
+      return mqctl.run(
+          "chaos search -f %s --only %s --confirm 1 --jobs 1 --runs %3$s/runs -- sh %3$s/test.sh"
+              .formatted(file, cell, folder));
     }
   }
 
