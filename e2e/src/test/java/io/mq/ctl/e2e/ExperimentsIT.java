@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The experiments that tell lost work from late work, and a broken system from tests that block
- * themselves. They mostly wait, and so run side by side. No other class may run beside them, because
- * the searches of one JVM share their store of images.
+ * themselves. They mostly wait, and so run side by side. No other class may run beside them,
+ * because the searches of one JVM share their store of images.
  */
 @EnabledOnOs(OS.LINUX)
 @Timeout(600)
