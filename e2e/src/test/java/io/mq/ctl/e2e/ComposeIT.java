@@ -232,7 +232,7 @@ class ComposeIT {
             """
             duration: 5m
             linger: 0s
-            faults: [{kind: power-loss, nodes: primary, before: reply INCR, times: 2, for: 0s}]
+            faults: [{kind: power-loss, nodes: primary, before: reply incr, times: 2, for: 0s}]
             """);
 
     Ended run =
