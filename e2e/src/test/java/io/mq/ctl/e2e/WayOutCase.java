@@ -30,9 +30,12 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 record WayOutCase(
     Way way, Reader reader, Link link, boolean isOrdered, List<Message> messages, int patience) {
 
-  /** The handler of {@code --exec}. It notes what it sees, and fails for a message with "bad". */
+  /**
+   * The handler of {@code --exec}. It notes what it sees, and fails for a message with "bad". It
+   * prints as careless programs do: it opens its output again, and ignores the errors of a write.
+   */
   private static final String HANDLER =
-      "cat > job; cat job >> seen; ! grep -q bad job && cat job && echo";
+      "cat > job; cat job >> seen; ! grep -q bad job && { cat job > /dev/stdout; echo; true; }";
 
   private static final int BATCH = 3;
 

@@ -147,11 +147,7 @@ final class WaysOut {
     }
     FutureTask<Integer> command = new FutureTask<>(this::mqctl);
     Thread thread = Thread.ofPlatform().daemon().start(command);
-    if (test.reader() == Reader.FULL_DISK && test.way().verb() == Verb.EXEC) {
-      // It would wait for ever for a command that succeeds.
-      expect("ends or fails", () -> command.isDone() || err.toString().contains("command failed"));
-      thread.interrupt();
-    } else if (!isFile() && test.reader() != Reader.IS_ALREADY_DEAD) {
+    if (!isFile() && test.reader() != Reader.IS_ALREADY_DEAD) {
       play(readEnd, thread);
       Linux.require("close", readEnd);
     }

@@ -16,12 +16,15 @@ import tools.jackson.dataformat.yaml.util.StringQuotingChecker;
 /** Writes YAML. Values have the types that {@link Json} uses. */
 public final class Yaml {
 
-  /** YAML 1.2 takes these for letters, and readers of YAML 1.1, such as PyYAML, for line breaks. */
-  private static final Pattern OLD_LINE_BREAK = Pattern.compile("[\\x85\\u2028\\u2029]");
+  /**
+   * The library may write these as they are. Readers of YAML 1.1, such as PyYAML, take three of them
+   * for line breaks, and drop or refuse the others.
+   */
+  private static final Pattern NEEDS_ESCAPE = Pattern.compile("[\\x7F-\\x9F\\u2028\\u2029\\uFEFF\\uFFFE\\uFFFF]");
 
   private static final YAMLFactory FACTORY = new Factory();
 
-  /** Puts each text with an {@link #OLD_LINE_BREAK} into double quotes, where it can be escaped. */
+  /** Puts each text with a character that {@link #NEEDS_ESCAPE} into double quotes, where it can be escaped. */
   private static final class Factory extends YAMLFactory {
 
     Factory() {
@@ -39,7 +42,7 @@ public final class Yaml {
           context, io, _streamWriteFeatures, _formatWriteFeatures, new Quoting(), out, null, null) {
         @Override
         protected ScalarEvent _scalarEvent(String text, ScalarStyle style) {
-          boolean needsEscapes = OLD_LINE_BREAK.matcher(text).find();
+          boolean needsEscapes = NEEDS_ESCAPE.matcher(text).find();
           return super._scalarEvent(text, needsEscapes ? ScalarStyle.DOUBLE_QUOTED : style);
         }
       };
@@ -47,14 +50,16 @@ public final class Yaml {
   }
 
   /**
-   * Also quotes what a reader of YAML 1.1 or 1.2 would take for a number, a date or a line break,
+   * Also quotes what a reader of YAML 1.1 or 1.2 would take for a number, a date, a time or a line break,
    * and what begins with a typographic quote.
    */
   private static final class Quoting extends StringQuotingChecker.Default {
 
     private static final Pattern NO_TEXT =
         Pattern.compile(
-            "(?s)[-+]?([0-9_]*+\\.?[0-9_]*+([eE][-+]?[0-9]+)?|0[xob][0-9a-fA-F_]+|\\.(?i:inf|nan))|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}|<<|=|[\\u2018\\u201C\\u201E].*|.*\\r.*");
+            "(?s)[-+]?([0-9_]*+\\.?[0-9_]*+([eE][-+]?[0-9]+)?|0[xob][0-9a-fA-F_]+|\\.(?i:inf|nan))"
+                + "|[-+]?[0-9][0-9_]*+(:[0-5]?[0-9])++(\\.[0-9_]*+)?"
+                + "|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}([Tt \\t]++[0-9]{1,2}:.*)?|<<|=|[\\u2018\\u201C\\u201E].*|.*\\r.*");
 
     @Override
     public boolean needToQuoteValue(String value) {
@@ -70,7 +75,7 @@ public final class Yaml {
     try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
       Json.write(generator, value);
     }
-    return OLD_LINE_BREAK
+    return NEEDS_ESCAPE
         .matcher(out.toString())
         .replaceAll(it -> "\\\\u%04X".formatted((int) it.group().charAt(0)));
   }

@@ -18,7 +18,7 @@ class YamlValuesTest {
 
   private static final List<String> PARTS =
       List.of(
-          "0 1 9 _ . - e x : ~ yes No null true ' \" # & * \\ ü 😀 \t \n \r \u001b \u0085 \u2028 \u2029"
+          "0 1 9 _ . - e x : ~ yes No null true ' \" # & * \\ ü 😀 \t \n \r \u001b \u007f \ufeff \u0085 \u2028 \u2029"
               .split(" "));
 
   private static Object read(String yaml) throws ConfigException {
@@ -51,6 +51,12 @@ class YamlValuesTest {
     assertEquals(expected, value == null ? "null" : value.getClass().getSimpleName() + " " + value);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1:30", "12:30:45.5", "2027-01-09", "2027-01-09T01:00:00Z", "2027-01-09 01:00:00"})
+  void a_text_that_yaml_1_1_takes_for_a_time_is_quoted(String text) {
+    assertEquals("k: \"" + text + "\"\n", Yaml.write(Map.of("k", text)));
+  }
+
   @Test
   void each_text_is_read_as_it_was_written_and_no_reader_finds_other_lines_in_it()
       throws Exception {
@@ -64,7 +70,7 @@ class YamlValuesTest {
       String yaml = Yaml.write(Map.of("k", text.toString()));
 
       assertEquals(text.toString(), read(yaml), yaml);
-      assertFalse(yaml.matches("(?s).*[\\r\\x85\\u2028\\u2029].*"), yaml);
+      assertFalse(yaml.matches("(?s).*[\\r\\x7f\\ufeff\\x85\\u2028\\u2029].*"), yaml);
     }
   }
 }

@@ -13,11 +13,13 @@ public final class Pipe {
   /** What a pipe of Linux takes without blocking, once {@code poll} says that it has room. */
   private static final int PAGE = 4_096;
 
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
   /**
    * How far the reader has come.
    *
    * @param bytesRead of the current output. Other writers can only make the number lower
-   * @param isDrained whether the reader has taken all that any process has written
+   * @param isDrained whether the reader has taken this output, and all that was written before it
    */
   public record Progress(int bytesRead, boolean isDrained, boolean hasReaderEnded) {}
 
@@ -27,6 +29,14 @@ public final class Pipe {
   private byte[] output = {};
   private int written;
   private int read;
+
+  /**
+   * At most so many bytes lie between the reader and the end of what mqctl has written. What other
+   * processes write later does not count, or a pipe that they keep busy would never seem read.
+   */
+  private long ahead;
+
+  private long unreadBefore;
 
   private Pipe(StandardStream stdout, boolean isSocket) {
     this.stdout = stdout;
@@ -66,6 +76,7 @@ public final class Pipe {
     output = bytes;
     written = 0;
     read = 0;
+    ahead = UNKNOWN;
   }
 
   /** Writes as much as fits, so that a slow reader does not block the caller. */
@@ -74,14 +85,20 @@ public final class Pipe {
       int length = Math.min(PAGE, output.length - written);
       stdout.writeBytes(output, written, length);
       written += stdout.checkError() ? 0 : length;
+      ahead = UNKNOWN;
     }
     // Asked first, because a reader may take the rest and end at any moment.
     boolean hasEnded = ReaderWatch.hasEnded(stdout);
     OptionalLong unread = isSocket ? unreadInSocket() : unreadInPipe();
     if (unread.isPresent()) {
-      read = (int) Math.max(read, written - unread.getAsLong());
+      long now = unread.getAsLong();
+      // A pipe shrinks only at its front, so the reader has taken at least as much as it has shrunk.
+      long taken = Math.max(0, unreadBefore - now);
+      ahead = ahead == UNKNOWN ? now : Math.clamp(ahead - taken, 0, now);
+      unreadBefore = now;
+      read = (int) Math.max(read, written - ahead);
     }
-    return new Progress(read, read == output.length && unread.orElse(1) == 0, hasEnded);
+    return new Progress(read, read == output.length && ahead == 0, hasEnded);
   }
 
   /**

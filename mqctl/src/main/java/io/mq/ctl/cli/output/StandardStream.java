@@ -52,6 +52,10 @@ public final class StandardStream extends PrintWriter {
     this.calls = calls;
   }
 
+  public boolean isTerminal() {
+    return isTerminal;
+  }
+
   StdoutCalls calls() {
     return calls;
   }

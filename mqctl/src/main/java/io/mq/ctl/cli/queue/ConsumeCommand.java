@@ -142,22 +142,23 @@ public final class ConsumeCommand extends ReceiveCommand {
     if (isUnread()) {
       throw unread();
     }
+    Handler handler = new Handler(command, out(), held());
     boolean[] succeeded = {false};
-    Threads.finish(() -> succeeded[0] = held().start(message) && execute(message));
+    Threads.finish(() -> succeeded[0] = held().start(message) && execute(handler, message));
     if (succeeded[0]) {
-      Threads.finish(() -> removeOnceRead(message), GRACE_MILLIS);
+      Threads.finish(() -> removeOnceRead(message, handler.hasPrinted()), GRACE_MILLIS);
     }
   }
 
   /** Returns whether the command has succeeded. If not, the next messages get their turn. */
-  private boolean execute(LeasedAhead message) {
+  private boolean execute(Handler handler, LeasedAhead message) {
     long began = System.nanoTime();
-    int status = new Handler(command, out(), held()).run(message.bytes());
-    if (status == 0) {
+    int status = handler.run(message.bytes());
+    if (status == 0 && !out().checkError()) {
       return true;
     }
     if (isUnread()) {
-      throw unread(); // The message is not to blame for a broken pipe.
+      throw unread(); // The message is not to blame for a broken pipe or a full disk.
     }
     long now = System.nanoTime();
     held().fail(message, pauses.pauseMillis(message.attempt(), now - began, now - startNanos));
@@ -166,11 +167,11 @@ public final class ConsumeCommand extends ReceiveCommand {
   }
 
   /** What the command has printed may be the only copy of its message. */
-  private void removeOnceRead(LeasedAhead message) {
+  private void removeOnceRead(LeasedAhead message, boolean hasPrinted) {
     ReaderWait.Result result =
-        reader()
-            .map(pipe -> pipe.send(new byte[0], Pipe.Progress::isDrained))
-            .orElse(ReaderWait.Result.TAKEN);
+        hasPrinted && reader().isPresent()
+            ? reader().get().send(new byte[0], Pipe.Progress::isDrained)
+            : ReaderWait.Result.TAKEN;
     if (result == ReaderWait.Result.READER_ENDED) {
       throw unread();
     }

@@ -3,6 +3,7 @@ package io.mq.ctl.cli.queue;
 import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.support.ClusterException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -19,9 +20,12 @@ final class Handler {
   /** A terminal sends Ctrl-C to the command, too. Only mqctl must react to it. */
   private static final String IGNORE_INTERRUPT = "trap '' INT\n";
 
+  private static final int BUFFER_BYTES = 1 << 16;
+
   private final String command;
   private final PrintWriter out;
   private final HeldMessages held;
+  private volatile boolean hasPrinted;
 
   Handler(String command, PrintWriter out, HeldMessages held) {
     this.command = command;
@@ -30,21 +34,25 @@ final class Handler {
   }
 
   /**
-   * Runs the command and returns its exit code. Extends the lease as long as it runs. The command
-   * writes to stdout itself, and so sees a full disk, unless a script wants the output.
+   * Runs the command and returns its exit code. Extends the lease as long as it runs.
+   *
+   * <p>Only a terminal is passed to the command. For any other output, mqctl copies the bytes, so
+   * that it sees a full disk itself: Node's {@code console.log} ignores one, and exits with 0. A
+   * command that opens {@code /dev/stdout} would also truncate a file, or fail on a socket.
    */
   int run(byte[] message) {
     out.flush();
+    boolean isTerminal = out instanceof StandardStream stdout && stdout.isTerminal();
     try {
       Process process =
           new ProcessBuilder("sh", "-c", IGNORE_INTERRUPT + command)
-              .redirectOutput(out instanceof StandardStream ? Redirect.INHERIT : Redirect.PIPE)
+              .redirectOutput(isTerminal ? Redirect.INHERIT : Redirect.PIPE)
               .redirectError(Redirect.INHERIT)
               .start();
       Thread.ofPlatform().daemon().name("stdin").start(() -> write(message, process));
       AtomicBoolean isCopied = new AtomicBoolean();
       Thread output =
-          Thread.ofPlatform().daemon().name("stdout").start(() -> isCopied.set(copyText(process)));
+          Thread.ofPlatform().daemon().name("stdout").start(() -> isCopied.set(copyOutput(process)));
       while (!process.waitFor(untilRenewal()) || !output.join(untilRenewal())) {
         held.renewIfDue();
       }
@@ -61,11 +69,34 @@ final class Handler {
     }
   }
 
+  /** Returns whether mqctl has passed on any output of the command. */
+  boolean hasPrinted() {
+    return hasPrinted;
+  }
+
   private Duration untilRenewal() {
     return Duration.ofMillis(held.millisUntilRenewal());
   }
 
-  /** Copies the output, which is empty if it was inherited. Returns false if it is no text. */
+  /** Copies the output, which is empty if it was inherited. Returns false if it would change. */
+  private boolean copyOutput(Process process) {
+    if (!(out instanceof StandardStream stdout)) {
+      return copyText(process);
+    }
+    byte[] buffer = new byte[BUFFER_BYTES];
+    // After an error of stdout, the command gets a broken pipe.
+    try (InputStream output = process.getInputStream()) {
+      for (int n = output.read(buffer); n >= 0 && !stdout.checkError(); n = output.read(buffer)) {
+        hasPrinted = true;
+        stdout.writeBytes(buffer, 0, n);
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** A script keeps the output of its commands as text. */
   private boolean copyText(Process process) {
     try (Reader output =
         new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8.newDecoder())) {
