@@ -140,6 +140,20 @@ class TopicsOfFileIT {
   }
 
   @Test
+  void a_cluster_that_began_without_a_file_keeps_what_was_set_by_hand() throws Exception {
+    try (Tool other = new Tool()) {
+      other.run("cluster up -n 1").done();
+      other.run("topic create jobs --lease 60s").done();
+      Path file =
+          Files.writeString(other.state().resolve("first.yaml"), "nodes: 1\ntopics: [jobs]");
+
+      other.run("cluster up -f " + file).done();
+
+      assertTrue(other.run("topic show jobs -o json").done().contains("60000"));
+    }
+  }
+
+  @Test
   void a_cluster_of_an_earlier_release_refuses_a_file_that_may_have_lost_a_setting()
       throws Exception {
     Map<String, Object> declared = Map.of("old", Map.of("timeToLiveMillis", 900_000L));

@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Needs;
 import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.host.ThisMachine;
+import io.mq.ctl.cluster.state.AppliedTopics;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -129,6 +130,9 @@ public final class Clusters {
         file.ifPresent(folder::writeInitial);
         backup.filter(it -> !Files.isDirectory(it)).ifPresent(folder::keepBackup);
         folder.write(state);
+        if (state.runsMqnode()) {
+          new AppliedTopics(folder).write(Map.of());
+        }
         backup
             .filter(Files::isDirectory)
             .ifPresent(data -> SeededData.fill(data, folder, state, progress));
@@ -140,8 +144,7 @@ public final class Clusters {
       }
       folder.dropBackup();
       OldData.deleteKeptFiles(cluster, progress);
-      file.ifPresent(settings ->
-          DeclaredTopics.apply(cluster, settings, existing.isEmpty(), timeoutMillis, progress));
+      file.ifPresent(settings -> DeclaredTopics.apply(cluster, settings, timeoutMillis, progress));
       return cluster;
     }
   }

@@ -82,11 +82,9 @@ final class DeclaredTopics {
   /**
    * Creates the topics that are missing, and makes the {@link TopicChanges} of all.
    *
-   * @param isNew whether the cluster has just been created, so that no file came before this one
    * @throws ClusterException if a change is refused, or the leader does not answer in time
    */
-  static void apply(
-      Cluster cluster, ClusterFile file, boolean isNew, long timeoutMillis, Progress progress) {
+  static void apply(Cluster cluster, ClusterFile file, long timeoutMillis, Progress progress) {
     if (topicsOf(file).isEmpty()) {
       return;
     }
@@ -94,9 +92,7 @@ final class DeclaredTopics {
       DeclaredTopics leader = new DeclaredTopics(cluster, http, timeoutMillis);
       TopicChanges changes =
           new TopicChanges(
-              topicsOf(file).get(),
-              isNew ? Optional.of(Map.of()) : new AppliedTopics(cluster.folder()).read(),
-              leader.existing());
+              topicsOf(file).get(), new AppliedTopics(cluster.folder()).read(), leader.existing());
       leader.make(changes, progress);
       new AppliedTopics(cluster.folder()).write(changes.declared());
     }

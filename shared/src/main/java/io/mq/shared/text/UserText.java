@@ -7,7 +7,7 @@ import java.io.PushbackInputStream;
 import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
+import org.yaml.snakeyaml.reader.UnicodeReader;
 
 /** The one place that knows the byte order mark, with which programs on Windows begin a text. */
 public final class UserText {
@@ -22,7 +22,7 @@ public final class UserText {
    * @throws java.nio.charset.CharacterCodingException if it has another encoding
    */
   public static String decode(byte[] file) throws IOException {
-    try (Reader in = new YamlUnicodeReader(new ByteArrayInputStream(file))) {
+    try (Reader in = new UnicodeReader(new ByteArrayInputStream(file))) {
       return in.readAllAsString();
     }
   }

@@ -92,7 +92,8 @@ public final class Pipe {
     OptionalLong unread = isSocket ? unreadInSocket() : unreadInPipe();
     if (unread.isPresent()) {
       long now = unread.getAsLong();
-      // A pipe shrinks only at its front, so the reader has taken at least as much as it has shrunk.
+      // A pipe shrinks only at its front, so the reader has taken at least as much as it has
+      // shrunk.
       long taken = Math.max(0, unreadBefore - now);
       ahead = ahead == UNKNOWN ? now : Math.clamp(ahead - taken, 0, now);
       unreadBefore = now;

@@ -52,7 +52,10 @@ final class Handler {
       Thread.ofPlatform().daemon().name("stdin").start(() -> write(message, process));
       AtomicBoolean isCopied = new AtomicBoolean();
       Thread output =
-          Thread.ofPlatform().daemon().name("stdout").start(() -> isCopied.set(copyOutput(process)));
+          Thread.ofPlatform()
+              .daemon()
+              .name("stdout")
+              .start(() -> isCopied.set(copyOutput(process)));
       while (!process.waitFor(untilRenewal()) || !output.join(untilRenewal())) {
         held.renewIfDue();
       }

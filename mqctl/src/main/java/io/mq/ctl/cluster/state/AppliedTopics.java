@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Remembers the topics of the cluster file that was applied last, with their settings. */
 public record AppliedTopics(ClusterFolder folder) {
 
-  /** Returns empty if no file with topics was applied, or if only an earlier release has. */
+  /** Returns empty for a cluster of an earlier release, until a file with topics is applied. */
   public Optional<Map<String, Map<String, Object>>> read() {
     if (!Files.exists(file())) {
       return Optional.empty();

@@ -9,9 +9,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
 
 /** Serves {@code openapi.yaml}, the description of {@code /v1} and the RRMQ API, as JSON. */
 final class OpenApi {
@@ -34,12 +33,9 @@ final class OpenApi {
               .replace("${maxBodyBytes}", Integer.toString(maxBodyBytes));
     }
     // The file shares its parts through aliases, which Jackson's parser does not resolve.
-    LoadSettings settings =
-        LoadSettings.builder()
-            .setSchema(new CoreSchema())
-            .setMaxAliasesForCollections(Integer.MAX_VALUE)
-            .build();
-    Map<?, ?> document = (Map<?, ?>) new Load(settings).loadFromString(text);
+    LoaderOptions options = new LoaderOptions();
+    options.setMaxAliasesForCollections(Integer.MAX_VALUE);
+    Map<String, Object> document = new Yaml(options).load(text);
     document.remove("x-shared");
     return Json.writePretty(document);
   }
