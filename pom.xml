@@ -48,7 +48,7 @@
     <prometheus.version>1.10.0</prometheus.version>
     <pty4j.version>0.14.0</pty4j.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>3.2</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <source-sans.version>5.2.5</source-sans.version>
     <teavm.version>0.16.0</teavm.version>
 
@@ -248,9 +248,8 @@
         <version>${kotlin.version}</version>
       </dependency>
       <dependency>
-        <!-- Jackson asks for an older one. -->
-        <groupId>org.snakeyaml</groupId>
-        <artifactId>snakeyaml-engine</artifactId>
+        <groupId>org.yaml</groupId>
+        <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
       </dependency>
       <dependency>

@@ -283,7 +283,7 @@ public final class Json {
     }
   }
 
-  static void write(JsonGenerator out, Object value) {
+  private static void write(JsonGenerator out, Object value) {
     switch (value) {
       case null -> out.writeNull();
       case String text -> out.writeString(text);

@@ -17,20 +17,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.json.JsonMapper;
-import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Every command that prints data prints the same fields as JSON, YAML and TSV. */
 @Timeout(600)
 class OutputFormatsIT {
+
+  private static final JsonMapper JSON = new JsonMapper();
 
   /** Command lines that print data, with the fields that they print. */
   private static final Map<String, List<String>> DATA = new LinkedHashMap<>();
@@ -252,8 +254,8 @@ class OutputFormatsIT {
       assertFalse(mqctl(call).contains("\u001b"), call + " has codes off a terminal");
       List<String> all = new ArrayList<>(fields);
       all.addAll(NOT_IN_TSV.getOrDefault(call, List.of()));
-      assertFields(all, JsonMapper.builder().build(), call + " -o json");
-      assertFields(all, new YAMLMapper(), call + " -o yaml");
+      assertFields(all, JSON::readTree, call + " -o json");
+      assertFields(all, text -> JSON.valueToTree(new Yaml().load(text)), call + " -o yaml");
       List<String> lines = mqctl(call + " -o tsv").lines().toList();
       assertEquals(fields, List.of(lines.getFirst().split("\t")), call);
       for (String line : lines) {
@@ -263,10 +265,10 @@ class OutputFormatsIT {
   }
 
   /** Checks the fields of the first object. An empty list has none. */
-  private void assertFields(List<String> fields, ObjectMapper mapper, String call)
+  private void assertFields(List<String> fields, Function<String, JsonNode> parser, String call)
       throws Exception {
     String text = mqctl(call);
-    JsonNode first = mapper.readTree(text);
+    JsonNode first = parser.apply(text);
     List<String> names = new ArrayList<>();
     (first.isArray() ? first.path(0) : first).propertyNames().forEach(names::add);
     boolean nothing = first.isArray() && first.isEmpty();

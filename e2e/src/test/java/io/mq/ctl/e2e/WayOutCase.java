@@ -17,10 +17,8 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.YAMLException;
 
 /**
  * One case of {@link WaysOut}, and what the law expects of it.
@@ -253,14 +251,13 @@ record WayOutCase(
   }
 
   private static void parseYaml(String output, List<String> texts) {
-    Load parser = new Load(LoadSettings.builder().setSchema(new CoreSchema()).build());
     try {
-      for (Object document : parser.loadAllFromString(output)) {
+      for (Object document : new Yaml().loadAll(output)) {
         if (document instanceof Map<?, ?> map && map.get("messages") instanceof List<?> list) {
           list.forEach(each -> texts.add(each instanceof String text ? text : "no text: " + each));
         }
       }
-    } catch (YamlEngineException e) {
+    } catch (YAMLException e) {
       // The reader has died within this document, or it is invalid. Either way, it has not arrived.
     }
   }

@@ -1,11 +1,12 @@
 package io.mq.shared.config;
 
+import io.mq.shared.config.Tokens.Kind;
+import io.mq.shared.config.Tokens.Token;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonLimits;
 import io.mq.shared.text.UserText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,20 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadConstraints;
-import tools.jackson.core.StreamReadFeature;
-import tools.jackson.core.TSFBuilder;
-import tools.jackson.core.TokenStreamFactory;
-import tools.jackson.core.TokenStreamLocation;
 import tools.jackson.core.exc.StreamConstraintsException;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.dataformat.yaml.YAMLFactory;
-import tools.jackson.dataformat.yaml.YAMLParser;
 
 /** Reads YAML and JSON files within limits. */
 final class ConfigParser {
@@ -45,19 +34,21 @@ final class ConfigParser {
   /** Web pages and word processors put these in place of spaces. */
   static final Pattern NO_BREAK_SPACE = Pattern.compile("[\\u00A0\\u2007\\u202F]");
 
-  private static final StreamReadConstraints LIMITS =
+  static final StreamReadConstraints LIMITS =
       StreamReadConstraints.builder()
           .maxNestingDepth(JsonLimits.MAX_DEPTH)
           .maxNumberLength(JsonLimits.MAX_NUMBER_LENGTH)
           .maxNameLength(JsonLimits.MAX_NAME_LENGTH)
           .build();
 
-  private final JsonParser in;
+  private final Tokens in;
+  private final String text;
   private final boolean isStrict;
   private int values;
 
-  private ConfigParser(JsonParser in, boolean isStrict) {
+  private ConfigParser(Tokens in, String text, boolean isStrict) {
     this.in = in;
+    this.text = text;
     this.isStrict = isStrict;
   }
 
@@ -93,25 +84,22 @@ final class ConfigParser {
     if (text.length() > MAX_BYTES) {
       throw tooLarge();
     }
-    try (JsonParser in = parser(text, json)) {
-      try {
-        return new ConfigParser(in, isStrict).document();
-      } catch (StreamConstraintsException e) {
-        throw new ConfigException(
-            "line " + in.currentLocation().getLineNr() + ": " + Json.describe(e));
-      }
-    } catch (JacksonException e) {
-      throw new ConfigException(describe(e, json) + invisible(text));
+    Tokens in = json ? new JsonTokens(text) : new YamlTokens(text);
+    try {
+      return new ConfigParser(in, text, isStrict).document();
+    } catch (StreamConstraintsException e) {
+      throw new ConfigException("line " + in.line() + ": " + Json.describe(e));
     }
   }
 
   private Optional<ConfigValue> document() throws ConfigException {
-    if (in.nextToken() == null) {
+    Optional<Token> first = next();
+    if (first.isEmpty()) {
       return Optional.empty();
     }
-    ConfigValue root = value("");
-    while (isStrict && in.nextToken() != null) {
-      ConfigValue next = value("");
+    ConfigValue root = value(first.get(), "", 1);
+    while (isStrict && next().orElse(null) instanceof Token token) {
+      ConfigValue next = value(token, "", 1);
       if (!next.isBlank()) {
         throw new ConfigException(
             next.place() + "the file has a second document; move its content into the first");
@@ -120,112 +108,78 @@ final class ConfigParser {
     return Optional.of(root);
   }
 
-  private static JsonParser parser(String text, boolean json) {
-    TokenStreamFactory factory =
-        json
-            ? limited(JsonFactory.builder()).build()
-            : new LenientYaml(limited(YAMLFactory.builder()));
-    return factory.createParser(ObjectReadContext.empty(), new StringReader(text));
-  }
-
-  private static <B extends TSFBuilder<?, B>> B limited(B factory) {
-    return factory
-        .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-        .streamReadConstraints(LIMITS);
+  private Optional<Token> next() throws ConfigException {
+    try {
+      return in.next();
+    } catch (ConfigException e) {
+      throw new ConfigException(e.getMessage() + invisible());
+    }
   }
 
   /** The parser takes a no-break space for a letter, and its message cannot show one. */
-  private static String invisible(String text) {
+  private String invisible() {
     Matcher space = NO_BREAK_SPACE.matcher(text);
     return space.find()
         ? "; line " + text.substring(0, space.end()).lines().count() + " has a no-break space"
         : "";
   }
 
-  private static String describe(JacksonException e, boolean json) {
-    if (e.getCause() instanceof MarkedYamlEngineException yaml
-        && yaml.getProblemMark().isPresent()) {
-      String context =
-          yaml.getContext() == null || yaml.getContextMark().isEmpty()
-              ? ""
-              : " (%s from line %d)"
-                  .formatted(yaml.getContext(), yaml.getContextMark().get().getLine() + 1);
-      return "line %d: invalid YAML: %s%s"
-          .formatted(yaml.getProblemMark().get().getLine() + 1, yaml.getProblem(), context);
-    }
-    TokenStreamLocation location = e.getLocation();
-    String where = location == null ? "" : "line " + Math.max(1, location.getLineNr()) + ": ";
-    String what = e.getOriginalMessage().lines().findFirst().orElse("");
-    return where + "invalid " + (json ? "JSON" : "YAML") + ": " + what;
+  /** Returns the next part of a map or list. The parsers refuse a text that ends before them. */
+  private Token inner() throws ConfigException {
+    return next().orElseThrow();
   }
 
-  private ConfigValue value(String fullPath) throws ConfigException {
+  private ConfigValue value(Token token, String fullPath, int depth) throws ConfigException {
     String path =
         fullPath.length() > MAX_PATH_LENGTH ? fullPath.substring(0, MAX_PATH_LENGTH) : fullPath;
-    int line = in.currentTokenLocation().getLineNr();
     if (++values > MAX_VALUES) {
-      throw new ConfigException(
-          "line " + line + ": the file has more than " + MAX_VALUES + " values");
+      throw error(token, ": the file has more than " + MAX_VALUES + " values");
     }
-    if (in instanceof YAMLParser yaml && yaml.isCurrentAlias()) {
-      // The parser would return the name of the anchor as the value.
-      throw new ConfigException(
-          "line "
-              + line
-              + ": aliases such as *"
-              + in.getString()
-              + " are not supported; write the value");
-    }
-    if (isStrict && in.getTypeId() instanceof String tag && !tag.equals("tag:yaml.org,2002:str")) {
-      throw new ConfigException(
-          "line "
-              + line
-              + ": the file has a YAML tag, which has no effect; write the value itself");
-    }
-    String written = in.currentToken().isScalarValue() ? in.getString() : "";
-    if (in.currentToken().isNumeric()) {
-      LIMITS.validateIntegerLength(written.length());
+    if (isStrict && token.hasTag()) {
+      throw error(token, ": the file has a YAML tag, which has no effect; write the value itself");
     }
     Object value =
-        switch (in.currentToken()) {
-          case START_OBJECT -> map(path);
-          case START_ARRAY -> list(path);
-          case VALUE_STRING -> written;
-          case VALUE_NUMBER_INT ->
-              in.getNumberType() == JsonParser.NumberType.BIG_INTEGER
-                  ? in.getBigIntegerValue()
-                  : in.getLongValue();
-          case VALUE_NUMBER_FLOAT -> in.getDoubleValue();
-          case VALUE_TRUE -> true;
-          case VALUE_FALSE -> false;
-          default -> null;
+        switch (token.kind()) {
+          case MAP -> map(path, depth);
+          case LIST -> list(path, depth);
+          case SCALAR -> token.value();
+          case END -> throw new IllegalStateException("no value at line " + token.line());
         };
-    return new ConfigValue(path, line, value, written);
+    return new ConfigValue(path, token.line(), value, token.written());
   }
 
-  private Map<String, ConfigValue> map(String path) throws ConfigException {
+  private Map<String, ConfigValue> map(String path, int depth) throws ConfigException {
+    LIMITS.validateNestingDepth(depth);
     Map<String, ConfigValue> map = new LinkedHashMap<>();
-    while (in.nextToken() != JsonToken.END_OBJECT) {
-      String name = in.currentName();
+    for (Token key = inner(); key.kind() != Kind.END; key = inner()) {
+      String name = key.written();
       LIMITS.validateNameLength(name.length());
+      if (key.kind() != Kind.SCALAR) {
+        throw error(key, ": invalid YAML: a name must be text; put quotes around its brackets");
+      }
+      if (map.containsKey(name)) {
+        String language = in instanceof JsonTokens ? "JSON" : "YAML";
+        throw error(key, ": invalid " + language + ": Duplicate field '" + name + "'");
+      }
       if (!name.contains("/") && NO_BREAK_SPACE.matcher(name).find()) {
         // Nobody could see what is wrong with such a name. Paths may have it.
-        throw new ConfigException(
-            "line "
-                + in.currentTokenLocation().getLineNr()
-                + " has a no-break space; replace it with a normal space");
+        throw error(key, " has a no-break space; replace it with a normal space");
       }
-      in.nextToken();
-      map.put(name, value(path.isEmpty() ? name : path + "." + name));
+      map.put(name, value(inner(), path.isEmpty() ? name : path + "." + name, depth + 1));
     }
     return map;
   }
 
-  private List<ConfigValue> list(String path) throws ConfigException {
+  private List<ConfigValue> list(String path, int depth) throws ConfigException {
+    LIMITS.validateNestingDepth(depth);
     List<ConfigValue> list = new ArrayList<>();
-    while (in.nextToken() != JsonToken.END_ARRAY) {
-      list.add(value(path + "[" + list.size() + "]"));
+    for (Token element = inner(); element.kind() != Kind.END; element = inner()) {
+      list.add(value(element, path + "[" + list.size() + "]", depth + 1));
     }
     return list;
+  }
+
+  private static ConfigException error(Token token, String what) {
+    return new ConfigException("line " + token.line() + what);
   }
 }

@@ -58,6 +58,12 @@ class YamlValuesTest {
   }
 
   @Test
+  void a_dash_in_brackets_is_text_and_a_block_gains_no_line_feed() throws Exception {
+    assertEquals("-", ((ConfigValue) ((List<?>) read("k: [cat, -]")).getLast()).value());
+    assertEquals("hi", read("k: |\n  hi"));
+  }
+
+  @Test
   void each_text_is_read_as_it_was_written_and_no_reader_finds_other_lines_in_it()
       throws Exception {
     Random random = new Random(1);
