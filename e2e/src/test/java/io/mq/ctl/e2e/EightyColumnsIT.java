@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -59,9 +60,10 @@ class EightyColumnsIT {
             "\"$0\" repl < \"$1\"",
             mqctl.launcher().toString(),
             typed.toString())) {
+      // In two steps, because one wait is too short for so many commands on a busy machine.
+      waitFor("the heal").until(screen::transcript, text -> text.contains("Healed"));
       var _ = screen.awaitExit();
 
-      assertTrue(screen.transcript().contains("Healed"), screen.transcript());
       assertTrue(screen.transcript().contains("APPLIED  LAST  FAULTS"), screen.transcript());
       assertFalse(screen.transcript().contains("n2 is ready"), screen.transcript());
       assertEquals(List.of(), screen.overlongLines());
