@@ -26,6 +26,25 @@ class CrashGuideIT {
     return Pattern.compile(pattern, Pattern.DOTALL).matcher(text).results().toList();
   }
 
+  /**
+   * Runs a line in this JVM as if it were typed in the tool's folder. The first line of the guide
+   * goes through the launcher, and shows that relative paths work.
+   */
+  private static Ended runInFolder(Tool mqctl, String line) {
+    List<String> words = new ArrayList<>();
+    for (MatchResult word : find("'([^']*)'|\\S+", line)) {
+      if (word.group(1) != null) {
+        words.add("cd " + mqctl.state() + " || exit; " + word.group(1));
+      } else if (word.group().equals("d")) {
+        words.addAll(
+            List.of(mqctl.state() + "/d", "--runs=" + mqctl.state() + "/runs", "--time=8m"));
+      } else {
+        words.add(word.group());
+      }
+    }
+    return mqctl.run("", words.toArray(String[]::new));
+  }
+
   @Test
   void the_commands_of_the_guide_have_its_verdicts() throws Exception {
     String guide = Files.readString(Tool.root().resolve("docs/testing/crashes.md"));
@@ -38,15 +57,17 @@ class CrashGuideIT {
 
       for (MatchResult block : find("```console\n\\$ mqctl ([^\n]*)\n(\\w+) ", guide)) {
         Ended run =
-            mqctl.runProgram(SHELL, "-c", "\"$0\" " + block.group(1), mqctl.launcher().toString());
+            codes.isEmpty()
+                ? mqctl.shell(mqctl.state(), "mqctl " + block.group(1))
+                : runInFolder(mqctl, block.group(1));
 
         assertTrue(run.out().startsWith(block.group(2) + " "), run.toString());
         codes.add(run.status());
+        assertTrue(Files.exists(mqctl.state().resolve("runs/latest/report.html")));
       }
 
       assertEquals(List.of(4, 4, 0, 0, 4, 4, 0), codes);
       assertEquals("old\n", Files.readString(mqctl.state().resolve("d/f")));
-      assertTrue(Files.exists(mqctl.state().resolve("runs/latest/report.html")));
     }
   }
 

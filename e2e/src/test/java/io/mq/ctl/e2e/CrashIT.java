@@ -74,6 +74,9 @@ class CrashIT {
   private Ended crash(String script, String check, String... options) {
     List<String> words = new ArrayList<>(List.of("chaos", "crash", "--data", data.toString()));
     words.addAll(List.of("--runs", folder.resolve("runs").toString(), "--check", check));
+    if (!List.of(options).contains("--time")) {
+      words.add("--time=8m"); // No verdict may depend on the speed of the machine.
+    }
     words.addAll(List.of(options));
     words.addAll(List.of("--", "sh", "-c", "cd \"$MQ_DATA\" && " + script));
     return mqctl.run("", words.toArray(String[]::new));
@@ -110,15 +113,11 @@ class CrashIT {
   }
 
   @Test
-  void a_rename_needs_a_sync_before_it_and_a_promise_needs_one_after_it() {
-    assertSays(
-        4, "^VIOLATION after a power loss.*Fix: sync", crash("echo new > t && mv t f", AS_SAID));
-    assertSays(
-        0,
-        "^OK checked \\d+ states that 4 calls can leave, and 4 failed",
-        crash(SAFE_SAVE, AS_SAID));
-    assertSays(4, "Fix: sync the directory", crash(SAFE_SAVE + " && echo saved", AS_SAID));
-    assertSays(0, "^OK", crash(SAFE_SAVE + " && sync . && echo saved", AS_SAID));
+  void the_file_system_can_be_chosen() {
+    String create = "echo new > g && sync g && echo saved";
+    String isKept = "! grep -q saved \"$MQ_SAID\" || grep -qx new \"$MQ_DATA/g\"";
+
+    assertSays(4, "^VIOLATION .*POSIX", crash(create, isKept, "--fs=posix", "--only=power-loss"));
   }
 
   @Test
@@ -176,16 +175,14 @@ class CrashIT {
   }
 
   @Test
-  void what_was_not_seen_or_not_checked_is_never_ok() throws IOException {
+  void what_was_not_seen_is_never_ok() throws IOException {
     String ring = "import ctypes, os\nctypes.CDLL(None).syscall(425, 1, bytes(120))\nos.mkdir('d')";
     String unseen = "import os\nos.mknod('made-without-open')";
-    String slow = "test -e \"$MQ_DATA/a\" -a -e \"$MQ_DATA/b\" || sleep 600";
 
     assertSays(5, "^UNDECIDED the command changed nothing", crash("cat f", OLD_OR_NEW));
     assertSays(5, "^UNDECIDED .*io_uring", crashOfPython(ring, OLD_OR_NEW));
     assertSays(5, "made-without-open was changed in a way", crashOfPython(unseen, OLD_OR_NEW));
     assertSays(5, "did not end within 1s", crash("sleep 600", OLD_OR_NEW, "--time", "1s"));
-    assertSays(5, "checked \\d of \\d states", crash(": > a; : > b", slow, "--time", "5s"));
   }
 
   @Test
@@ -204,18 +201,6 @@ class CrashIT {
         2, "more than 1024 MiB", crash("true", "true", "--setup", "truncate -s 2G \"$MQ_DATA/f\""));
     assertSays(5, "grew to more than 1024 MiB", crash("truncate -s 2G f", "true"));
     assertSays(5, "printed more than 4 MiB", crash("yes", "true"));
-  }
-
-  @Test
-  void the_file_system_decides_which_states_count() {
-    String hasNoZeros = "! grep -qaP '\\x00' \"$MQ_DATA/f\"";
-    String create = "echo new > g && sync g && echo saved";
-    String isKept = "! grep -q saved \"$MQ_SAID\" || grep -qx new \"$MQ_DATA/g\"";
-
-    assertSays(4, "^VIOLATION after a power loss on ext4 \\(", crash("echo 1 >> f", hasNoZeros));
-    assertSays(0, "^OK.*file system is XFS", crash("echo 1 >> f", hasNoZeros, "--fs", "xfs"));
-    assertSays(0, "^OK.*Note: .*POSIX", crash(create, isKept));
-    assertSays(4, "^VIOLATION .*POSIX", crash(create, isKept, "--fs", "posix"));
   }
 
   @Test

@@ -41,7 +41,7 @@ class CrashInputAndExitIT {
 
   private Ended crash(String script, String... options) {
     List<String> words =
-        new ArrayList<>(List.of("chaos", "crash", "--only=kill", "--data=" + data));
+        new ArrayList<>(List.of("chaos", "crash", "--only=kill", "--time=8m", "--data=" + data));
     words.add("--runs=" + folder.resolve("runs"));
     words.addAll(List.of(options));
     words.addAll(List.of("--", "sh", "-c", "cd $MQ_DATA; " + script));
@@ -113,21 +113,6 @@ class CrashInputAndExitIT {
   }
 
   @Test
-  void nor_is_one_that_rewrites_a_file_and_fails_without_an_error_message() {
-    assertSays(5, DOUBT, crash(MEND + "; exit 1"));
-    assertSays(5, DOUBT, crash(MEND + "; echo step 1 done; exit 1"));
-  }
-
-  @Test
-  void a_change_that_the_check_or_read_ignores_is_no_work() {
-    String script = "echo running > t; mv t pid; exit 1";
-
-    assertSays(5, DOUBT, crash(script, "--check", "test -s $MQ_DATA/f"));
-    assertSays(5, DOUBT, crash(script, "--read", "cat $MQ_DATA/f"));
-    assertSays(5, DOUBT, crash(script, "--ignore", "pid"));
-  }
-
-  @Test
   void a_linter_that_mends_a_file_is_tested() {
     String ok = "^OK[^\n]*the command exits with 1";
     String listsTheRest = MEND + "; ! grep new f";
@@ -141,18 +126,5 @@ class CrashInputAndExitIT {
     assertSays(0, ok, crash("grep -q new f && exit; echo new > t; mv t f; exit 1"));
     assertSays(0, ok, crash("test -s f || exit 0; : > f; echo Fixing f >&2; exit 1"));
     assertSays(4, "^VIOLATION[^\n]*f is empty", crash("echo new > f; exit 1"));
-  }
-
-  @Test
-  void read_or_a_check_can_vouch_for_work_that_is_no_mend() {
-    String script = "echo more >> f; echo saved; exit 1";
-
-    assertSays(0, "^OK", crash(script, "--read", "cat $MQ_DATA/f"));
-    assertSays(0, "^OK", crash(script, "--check", "test ! -s $MQ_SAID || grep more $MQ_DATA/f"));
-  }
-
-  @Test
-  void a_violation_counts_even_if_the_work_was_not_done() {
-    assertSays(4, "^VIOLATION[^\n]*pid is empty.*may have failed", crash("echo $$ > pid; exit 1"));
   }
 }

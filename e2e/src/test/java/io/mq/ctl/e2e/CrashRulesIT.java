@@ -2,14 +2,22 @@ package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
 import static io.mq.ctl.e2e.CrashIT.assertSays;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.cli.CommandTree;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code mqctl chaos crash} without a script, its events, and tests that take several runs. */
 class CrashRulesIT {
@@ -49,6 +59,7 @@ class CrashRulesIT {
     List<String> words =
         new ArrayList<>(
             List.of("chaos", "crash", "--data=" + data, "--runs=" + folder.resolve("runs")));
+    words.add("--time=8m"); // No verdict here may depend on the speed of the machine.
     words.addAll(List.of(options));
     words.addAll(List.of("--", "sh", "-c", inData(script)));
     return words;
@@ -66,12 +77,22 @@ class CrashRulesIT {
     return Json.parse(Files.readString(folder.resolve("runs/latest/verdict.json")));
   }
 
+  /** {@code RulesTest} has the rules behind these options. */
   @Test
-  void undoing_a_finished_command_is_a_note_unless_it_must_be_durable() {
+  void the_options_reach_the_rules() throws IOException {
+    Files.writeString(data.resolve("a.log"), "earlier\n");
+    String script = "echo start >> a.log && " + SAVE + " && echo done >> a.log";
+
     assertSays(
-        0, "^OK[^\n]*old or new.*Note: [^\n]*f is old.*--durable.*Rule: each file", crash(SAVE));
-    assertSays(4, "Fix: sync the directory `.` after 4", crash(SAVE, "--durable"));
-    assertSays(0, "^OK", crash(SAVE + " && sync .", "--durable"));
+        4,
+        "^VIOLATION[^\n]*f is old.*Fix: sync the directory.*\nfull-disk +skipped",
+        crash(script, "--durable", "--ignore=*.log", "--skip=full-disk", "--fs=xfs"));
+
+    assertEquals(
+        List.of("f broken-promise"),
+        saved().objects("findings").stream()
+            .map(it -> it.text("file", "") + " " + it.text("harm", ""))
+            .toList());
   }
 
   @Test
@@ -113,18 +134,6 @@ class CrashRulesIT {
   }
 
   @Test
-  void each_event_has_its_verdict_and_can_be_left_out() {
-    String script = "echo new > t && mv t f";
-
-    assertSays(4, "\nkill +OK.*\nfull-disk +OK.*\npower-loss +VIOLATION", crash(script));
-    assertSays(0, "\npower-loss +skipped", crash(script, "--skip", "power-loss"));
-    assertSays(
-        4,
-        "^VIOLATION after a power loss.*\nkill +skipped",
-        crash("rm f && " + SAVE, "--only", "power-loss"));
-  }
-
-  @Test
   void the_check_sees_whether_and_how_the_command_ended() {
     String check =
         inData(
@@ -140,63 +149,6 @@ class CrashRulesIT {
         "^VIOLATION after a full disk[^\n]*exit 7",
         crash(SAVE + " || exit 7", "--check", check, "--only", "full-disk"));
     assertSays(4, "undone", crash(SAVE, "--check", stays, "--check-stays"));
-  }
-
-  @Test
-  void output_that_came_at_once_is_no_bare_ok() {
-    String check = inData("test ! -s \"$MQ_SAID\" || grep -qx new f");
-
-    assertSays(
-        0,
-        "^OK[^\n]*may have been buffered",
-        crash(SAVE + " && sync . && seq 2", "--check", check));
-  }
-
-  @Test
-  void a_stale_lock_comes_last_and_hides_no_damage() throws IOException {
-    String check =
-        inData(
-            "test ! -e lock || { echo locked; exit 1; }; test -s f || { echo destroyed; exit 1; }");
-
-    Ended ended = crash(": > lock && echo new > f && sync f && rm lock", "--check", check);
-
-    assertSays(
-        4,
-        "^VIOLATION after a kill[^\n]*destroyed.*failed sync.*locked.*passes once lock is removed",
-        ended);
-    assertEquals(
-        List.of("damage", "damage", "leftover"),
-        saved().objects("findings").stream().map(each -> each.text("harm", "")).toList());
-  }
-
-  @Test
-  void lost_bytes_come_before_whole_files_that_do_not_fit_each_other() {
-    String script = "mkdir a && mkdir b && echo new > t && mv t f";
-
-    assertSays(
-        4,
-        "^VIOLATION after a power loss.*VIOLATION after a kill",
-        crash(script, "--check", inData("test -s f && test -e b -o ! -e a")));
-  }
-
-  @Test
-  void a_log_that_only_grows_comes_last_and_hides_no_loss() throws IOException {
-    Files.writeString(data.resolve("a.log"), "earlier\n");
-    String script = "echo start >> a.log && echo new > t && mv t f && echo done >> a.log";
-    String check =
-        "test -s f || { echo lost; exit 1; }; tail -1 a.log | grep -v start || ! echo cut";
-
-    assertSays(4, "^VIOLATION after a power loss[^\n]*f is empty", crash(script));
-    assertEquals(
-        List.of("f damage", "a.log cut-append"),
-        saved().objects("findings").stream()
-            .map(it -> it.text("file", "") + " " + it.text("harm", ""))
-            .toList());
-    assertSays(
-        4,
-        "^VIOLATION after a power loss[^\n]*lost.*after a kill[^\n]*cut",
-        crash(script, "--check", inData(check)));
-    assertSays(0, "^OK", crash(script, "--ignore", "*.log", "--skip", "power-loss"));
   }
 
   @Test
@@ -228,19 +180,6 @@ class CrashRulesIT {
         crash("rm f && " + unsynced, "--accept=" + file));
     assertSays(0, "Stale entry: [^\n]*at f", crash(SAVE, "--accept=" + file));
     assertSays(2, "does not exist", crash(SAVE, "--accept=" + file + "x"));
-  }
-
-  @Test
-  void an_entry_for_what_a_check_says_of_one_file_hides_no_other_file() throws IOException {
-    Files.writeString(data.resolve("g"), "old");
-    String check = "--check=test -s $MQ_DATA/f && test -s $MQ_DATA/g";
-    String offer = entries(crash("echo new > f", check, "--only=kill"));
-    Path file = Files.writeString(folder.resolve("a.yaml"), offer.replace("\"\"", "It is a cache"));
-
-    assertSays(
-        4,
-        "^VIOLATION after a kill.*Accepted: after a kill.*- crash: g",
-        crash("echo new > f; echo new > g", check, "-v", "--only=kill", "--accept=" + file));
   }
 
   @Test
@@ -372,62 +311,54 @@ class CrashRulesIT {
         mqctl.runProgram(Path.of("/usr/bin/unshare"), mounted.toArray(String[]::new)));
   }
 
-  @Test
-  void what_a_kill_does_alone_is_not_blamed_on_a_failed_call() {
-    String script = ": > lock; " + SAVE + "; echo tried; rm lock";
-
-    assertSays(
-        4,
-        "\nkill +VIOLATION.*\nfull-disk +OK.*\nfailed-sync +OK",
-        crash(script, "--check", inData("test ! -e lock")));
+  /** Returns lines for a check that hangs at its sixth call, and counts the calls in a folder. */
+  private static String hangingOnce(Path log) {
+    return "echo >> %s/checks; [ $(wc -l < %<s/checks) != 6 ] || sleep 600; test -s $MQ_DATA/f"
+        .formatted(log);
   }
 
-  @Test
-  void one_cause_is_one_finding_whatever_the_file_and_the_event() throws IOException {
-    Files.writeString(data.resolve("g"), "old\n");
-
-    Ended ended = crash("echo new > f && sync f && echo new > g && sync g", "--skip", "power-loss");
-
-    assertSays(4, "The same happens to g.*The same happens after a full disk", ended);
-    assertEquals(1, saved().objects("findings").size());
+  /**
+   * Interrupts a test when its check hangs, so that some states have passed and others are left.
+   */
+  private void leaveUnfinished(Path log, String script, String... options) throws Exception {
+    StringWriter said = new StringWriter();
+    try (Context context =
+        new Context(
+            System.getenv(),
+            InputStream.nullInputStream(),
+            new PrintWriter(said),
+            new PrintWriter(said),
+            Terminals.NONE)) {
+      Thread test =
+          Thread.ofPlatform().start(() -> new CommandTree(context).run(words(script, options)));
+      try {
+        waitFor("the check that hangs").until(() -> log.resolve("checks").toFile().length() == 6);
+      } finally {
+        test.interrupt();
+        test.join();
+      }
+    }
+    assertTrue(saved().object("states").number("done") > 0, said::toString);
+    assertFalse(saved().truth("complete", true), said::toString);
   }
 
-  @Test
-  void failed_syncs_in_one_loop_over_files_of_several_types_are_one_finding() throws IOException {
-    String script =
-        "for e in a b c; do echo new > g.$e || exit; done; sync g.a g.b g.c; sync . && echo ok";
-    String check = "[ ! -s $MQ_SAID ] || [ \"$(cat g.a g.b g.c | grep -c new)\" = 3 ]";
-
-    assertSays(4, "failed sync", crash(script, "--check", inData(check), "--only", "failed-sync"));
-    assertEquals(1, saved().objects("findings").size());
-  }
-
-  @Test
-  void a_changed_library_starts_the_test_again_though_nothing_names_it() throws IOException {
-    Path library = Files.writeString(folder.resolve("library.sh"), "save() { date +%N > $1; }");
+  @ParameterizedTest
+  @CsvSource({"nothing, true", "library.sh, false", "check, false"})
+  void a_test_starts_again_if_its_check_has_changed_or_a_library_that_nothing_names(
+      String changed, boolean continues) throws Exception {
     Path log = Files.createDirectory(folder.resolve("log"));
-    String script = ". %s/*.sh; for i in $(seq 9); do save f$i; done".formatted(folder);
-    // The eighth check uses up the time, so that states are left over.
-    String check =
-        "echo >> %s/checks; [ $(wc -l < %<s/checks) != 8 ] || sleep 600; test -s $MQ_DATA/f"
-            .formatted(log);
+    Files.writeString(folder.resolve("library.sh"), "save() { echo new > $1; }");
+    Path check = Files.writeString(folder.resolve("check"), hangingOnce(log));
+    String script = ". %s/*.sh; for i in $(seq 4); do save f$i; done".formatted(folder);
     String[] options = {
-      "--check",
-      check,
-      "--writable",
-      log.toString(),
-      "--only=kill",
-      "--jobs=1",
-      "--time=10s",
-      "--check-timeout=5m"
+      "--check", "sh " + check, "--writable=" + log, "--only=kill", "--jobs=1", "--check-timeout=5m"
     };
-    var _ = crash(script, options);
-    assertTrue(saved().object("states").number("done") > 0 && !saved().truth("complete", true));
+    leaveUnfinished(log, script, options);
 
-    Files.writeString(library, "save() { date +%N.%s > $1; }");
+    Files.writeString(folder.resolve(changed), "\n# a remark", CREATE, APPEND);
 
     assertSays(0, "^OK", crash(script, options));
-    assertEquals(0, saved().number("passed_earlier"));
+    assertEquals(continues, saved().number("passed_earlier") > 0);
   }
 
   @Test
@@ -438,7 +369,7 @@ class CrashRulesIT {
             .formatted(log);
     String script = "for i in 1 2 3; do date +%N > t && sync t && mv t f || exit; done";
     String[] options = {
-      "--check", check, "--writable", log.toString(), "--jobs=1", "--time=5m", "--check-timeout=5m"
+      "--check", check, "--writable", log.toString(), "--jobs=1", "--check-timeout=5m"
     };
     Path output = folder.resolve("output");
     List<String> command = new ArrayList<>(List.of(mqctl.launcher().toString()));
@@ -464,36 +395,6 @@ class CrashRulesIT {
     assertSays(0, "^OK checked \\d+ states", crash(script, options));
     assertTrue(known > 0 && saved().truth("complete", false));
     assertEquals(known, saved().number("passed_earlier"));
-  }
-
-  @Test
-  void one_state_of_each_shape_is_an_answer_and_a_changed_check_starts_again() throws IOException {
-    // The states with the names f1 to f9 have one shape, and only the first that comes ends.
-    Path log = Files.createDirectory(folder.resolve("log"));
-    Path check = folder.resolve("check.sh");
-    String lines =
-        "cd $MQ_DATA; test -s f || exit; [ -e f1 -a -z \"$MQ_EXIT\" ] || exit 0; mkdir %s/seen || sleep 600"
-            .formatted(log);
-    Files.writeString(check, lines);
-    String script = "for i in $(seq 9); do : > f$i; done";
-    String[] options = {
-      "--check",
-      "sh " + check,
-      "--writable",
-      log.toString(),
-      "--only=kill",
-      "--jobs=1",
-      "--time=15s",
-      "--check-timeout=5m"
-    };
-
-    assertSays(
-        0,
-        "^OK checked 3 of 10 states[^\n]*each of their 3 kinds.*same command",
-        crash(script, options));
-    Files.writeString(check, "test -s $MQ_DATA/f");
-    assertSays(0, "^OK checked 10 states", crash(script, options));
-    assertEquals(0, saved().number("passed_earlier"));
   }
 
   @Test

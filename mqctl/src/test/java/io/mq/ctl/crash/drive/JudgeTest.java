@@ -22,18 +22,6 @@ import org.junit.jupiter.api.Test;
 /** What the verdict says of single programs. Each starts on a folder with the files f and g. */
 class JudgeTest {
 
-  private static Script script(String steps) {
-    Script script = new Script();
-    script.files.put("f", "old line\n".repeat(50));
-    script.files.put("g", "older line\n");
-    for (String step : steps.split("; ", -1)) {
-      List<String> words = List.of(step.replaceFirst("^-", "").split(" ", -1));
-      script.steps.add(
-          new Script.Step(words.getFirst(), words.subList(1, words.size()), !step.startsWith("-")));
-    }
-    return script;
-  }
-
   private static void assertSays(String pattern, Script script) throws Exception {
     CrashResult result = SimulatedWorker.test(script, 1);
     String line = result.verdict() + " " + CrashText.reason(result);
@@ -46,12 +34,12 @@ class JudgeTest {
         "read x f; let s sum x; let z pack x; write f.sum s; write 1 z; sync %s; unlink f";
 
     assertSays(
-        "VIOLATION .*f is gone, and 1, which replaces it.*", script(both.formatted("f.sum")));
-    assertSays("OK .*", script(both.formatted("1")));
+        "VIOLATION .*f is gone, and 1, which replaces it.*", Script.of(both.formatted("f.sum")));
+    assertSays("OK .*", Script.of(both.formatted("1")));
   }
 
   private static Script migration(String steps) {
-    Script script = script("read x f; let csv convert x; let note count csv; " + steps);
+    Script script = Script.of("read x f; let csv convert x; let note count csv; " + steps);
     script.files.put("f", Habits.rows(2));
     return script;
   }
@@ -88,17 +76,17 @@ class JudgeTest {
   void an_entry_for_one_file_that_may_replace_a_source_hides_no_other() throws Exception {
     String both = "read x f; let y pack x; let z edit x; write a y; write b z; sync %s; unlink f";
     List<AcceptedEntry> offered =
-        SimulatedWorker.test(script(both.formatted("a")), 1).review().open().stream()
+        SimulatedWorker.test(Script.of(both.formatted("a")), 1).review().open().stream()
             .map(it -> new AcceptedEntry(1, "crash", it.place(), it.failures(), "only b"))
             .toList();
 
-    assertEquals(Status.OK, accepting(script(both.formatted("a")), offered).verdict());
-    assertEquals(Status.UNDECIDED, accepting(script(both.formatted("b")), offered).verdict());
+    assertEquals(Status.OK, accepting(Script.of(both.formatted("a")), offered).verdict());
+    assertEquals(Status.UNDECIDED, accepting(Script.of(both.formatted("b")), offered).verdict());
   }
 
   @Test
   void mistakes_in_entries_are_named() throws Exception {
-    Script script = script("let x copy new; write f x");
+    Script script = Script.of("let x copy new; write f x");
 
     assertEquals(
         "a.yaml, line 7: there is no event \"kil\"; did you mean kill?",
@@ -108,7 +96,7 @@ class JudgeTest {
 
   @Test
   void a_file_that_only_grows_is_no_backup() throws Exception {
-    Script script = script("read x f; append g x; sync g; unlink f");
+    Script script = Script.of("read x f; append g x; sync g; unlink f");
 
     assertEquals(
         List.of(Harm.CUT_APPEND),
@@ -124,13 +112,13 @@ class JudgeTest {
 
     assertSays(
         "VIOLATION .*f is gone, and g, which the command writes after reading it.*",
-        script(steps.formatted("sum x")));
-    assertSays("OK .*", script(steps.formatted("stamp now")));
+        Script.of(steps.formatted("sum x")));
+    assertSays("OK .*", Script.of(steps.formatted("stamp now")));
   }
 
   @Test
   void a_file_is_judged_through_a_link_that_is_switched() throws Exception {
-    Script script = script("let x copy new; write h x; symlink h t; rename t current");
+    Script script = Script.of("let x copy new; write h x; symlink h t; rename t current");
     script.links.put("current", "f");
 
     assertSays("VIOLATION after a power loss .*: current is empty", script);
@@ -140,8 +128,8 @@ class JudgeTest {
   void so_is_a_file_that_only_the_new_release_has() throws Exception {
     String steps =
         "let x copy new; mkdir v2; write v2/b x; %s v2/b; sync .; symlink v2 t; rename t current";
-    Script unsynced = script(steps.formatted("read y"));
-    Script synced = script(steps.formatted("sync"));
+    Script unsynced = Script.of(steps.formatted("read y"));
+    Script synced = Script.of(steps.formatted("sync"));
     for (Script script : List.of(unsynced, synced)) {
       script.files.put("v1/a", "release 1\n");
       script.links.put("current", "v1");
@@ -155,22 +143,23 @@ class JudgeTest {
   void the_user_is_asked_about_a_backup_that_is_overwritten() throws Exception {
     assertSays(
         "UNDECIDED is g only a backup\\?.*g is empty; .* with the data of f",
-        script(
+        Script.of(
             "read x f; let z pack x; write g z; sync g; let y edit x; write t y; sync t; rename"
                 + " t f"));
-    assertSays("VIOLATION .*g is empty", script("read x f; write g x; sync g"));
+    assertSays("VIOLATION .*g is empty", Script.of("read x f; write g x; sync g"));
   }
 
   @Test
   void a_name_makes_no_journal() throws Exception {
     assertSays(
         "VIOLATION after a kill .*f is empty",
-        script("let p copy 4711; write f-journal p; let x copy new; write f x; unlink f-journal"));
+        Script.of(
+            "let p copy 4711; write f-journal p; let x copy new; write f x; unlink f-journal"));
   }
 
   @Test
   void a_folder_that_could_not_be_made_is_a_finding_of_the_full_disk() throws Exception {
-    CrashResult result = SimulatedWorker.test(script("-mkdir old; move f old; move g old"), 1);
+    CrashResult result = SimulatedWorker.test(Script.of("-mkdir old; move f old; move g old"), 1);
 
     assertEquals(
         "mkdir old fails with ENOSPC", listedCalls(result.findings().getFirst()).getFirst());
@@ -188,7 +177,7 @@ class JudgeTest {
   @Test
   void a_full_disk_is_not_blamed_on_a_harmless_call_that_failed_first() throws Exception {
     CrashResult result =
-        SimulatedWorker.test(script("let x copy new; -write hint x; write f x"), 1);
+        SimulatedWorker.test(Script.of("let x copy new; -write hint x; write f x"), 1);
 
     assertEquals(Status.VIOLATION, result.verdict(Event.FULL_DISK));
     assertEquals(
@@ -201,7 +190,7 @@ class JudgeTest {
 
   @Test
   void each_finding_of_a_reader_has_its_own_places_and_its_command() throws Exception {
-    Script script = script("let x copy new; write f x");
+    Script script = Script.of("let x copy new; write f x");
     script.reader = Optional.of(new Script.Reader("f", "none"));
 
     Finding first = CrashText.findings(SimulatedWorker.test(script, 1), "rebuild").getFirst();
@@ -214,12 +203,12 @@ class JudgeTest {
   void a_file_that_was_not_seen_to_get_the_data_is_not_said_to_replace_it() throws Exception {
     assertSays(
         ".*f is gone, and g, which the command writes after reading it, is still old",
-        script("read x f; let y sum x; unlink f; write t y; sync t; rename t g"));
+        Script.of("read x f; let y sum x; unlink f; write t y; sync t; rename t g"));
   }
 
   @Test
   void a_partial_append_that_one_sync_prevents_gets_that_sync_as_its_advice() throws Exception {
-    Script script = script("read x f; write t x; sync t; append t x; rename t f");
+    Script script = Script.of("read x f; write t x; sync t; append t x; rename t f");
     script.files.put("f", "old line\n".repeat(1_000));
 
     CrashResult.Found found = SimulatedWorker.test(script, 1).findings().getFirst();

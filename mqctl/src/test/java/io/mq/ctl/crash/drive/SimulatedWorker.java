@@ -15,19 +15,16 @@ import io.mq.ctl.crash.plan.CommandInput;
 import io.mq.ctl.crash.plan.CrashPlan;
 import io.mq.ctl.crash.plan.Ignored;
 import io.mq.ctl.crash.plan.Places;
-import io.mq.ctl.os.disk.FileSystemKind;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
@@ -55,20 +52,29 @@ final class SimulatedWorker implements Worker, Checker {
         Optional.empty(),
         command,
         new CommandInput(OptionalInt.empty(), TIME, _ -> {}),
-        new Ignored(List.of(), places),
+        new Ignored(script.ignored, places),
         accepted,
-        new CrashPlan.Criterion(
-            script.reader.isPresent() ? CrashPlan.Kind.READ : CrashPlan.Kind.OLD_OR_NEW,
-            script.reader.map(SimulatedWorker::readCommand).orElse(""),
-            false),
-        Optional.empty(),
-        new CrashPlan.Events(new TreeSet<>(), new TreeSet<>()),
-        EnumSet.allOf(FileSystemKind.class),
-        false,
+        criterion(script),
+        // With a limit beyond the time of the test, a check without an answer has used up that
+        // time.
+        script.check.map(_ -> TIME.multipliedBy(10)),
+        new CrashPlan.Events(script.only, script.skip),
+        script.fileSystems,
+        script.isPosixBinding,
         TIME,
         jobs,
         Optional.empty(),
         Map.of("PATH", System.getenv("PATH")));
+  }
+
+  private static CrashPlan.Criterion criterion(Script script) {
+    if (script.check.isPresent()) {
+      return new CrashPlan.Criterion(CrashPlan.Kind.CHECK, "check", false);
+    }
+    return new CrashPlan.Criterion(
+        script.reader.isPresent() ? CrashPlan.Kind.READ : CrashPlan.Kind.OLD_OR_NEW,
+        script.reader.map(SimulatedWorker::readCommand).orElse(""),
+        script.isDurable);
   }
 
   /** Does in the shell what {@link #check} does. */
@@ -117,6 +123,15 @@ final class SimulatedWorker implements Worker, Checker {
   @Override
   public Optional<Outcome> check(Question question, Duration limit) {
     SimulatedKernel folder = new SimulatedKernel(question.folder(), Intervention.NONE);
+    if (script.check.isPresent()) {
+      Script.Seen seen =
+          new Script.Seen(folder, new String(question.said(), ISO_8859_1), question.exitText());
+      if (script.takesAllTime.test(seen)) {
+        return Optional.empty();
+      }
+      String reason = script.check.get().apply(seen);
+      return Optional.of(reason.isEmpty() ? Outcome.PASSED : Outcome.failed(reason));
+    }
     int journal = folder.find(script.reader.orElseThrow().journal());
     String saved = journal == Folder.NONE ? "" : folder.text(journal);
     String text =
