@@ -104,6 +104,28 @@ final class OwnUsersTest {
     assertEquals(EXACT, produces(fileOfNodes(folder)));
   }
 
+  /** A new library for YAML must not keep such a file from being converted. */
+  @Test
+  void names_that_needed_quotes_are_converted_too() throws Exception {
+    String stored =
+        """
+        users:
+        - name: "123"
+          secret: "123456789012345678901234e5"
+          produce:
+          - "no"
+          - "0x1f"
+          - 1:30
+          - ü
+          - "#a"
+          - '@a'
+        """;
+
+    assertEquals(
+        List.of("no*", "0x1f*", "1:30*", "ü*", "#a*", "@a*"),
+        produces(fileOfNodes(earlierCluster(stored))));
+  }
+
   @Test
   void names_that_were_exact_in_0_12_stay_exact() throws Exception {
     String stored = "# A right names one topic, unless it ends with *.\n" + STORED_BY_0_11;
