@@ -146,14 +146,48 @@ class AttachIT {
   }
 
   @Test
-  void a_chaos_run_uses_the_faults_that_need_no_process() {
+  void a_chaos_run_chooses_only_faults_that_need_no_process() throws IOException {
     attach(" --testing");
-    String run = "chaos run --rate 50 --minimum 1 --runs " + mqctl.state().resolve("runs");
+    Path runs = mqctl.state().resolve("runs");
+    String run = "chaos run --rate 50 --runs " + runs;
 
     Tool.Ended refused = mqctl.run(run + " --faults kill");
-    String verdict = mqctl.run(run + " --duration 4s --interval 1s").done();
+    // Only its schedule counts, so this run asks for more than any machine can do.
+    Tool.Ended brief = mqctl.run(run + " --duration 2s --interval 200ms --seed 1 --minimum 100000");
 
     assertEquals(2, refused.status(), refused.toString());
+    assertEquals(5, brief.status(), brief.toString());
+    String schedule = Files.readString(runs.resolve("latest/schedule.yaml"));
+    assertContains("kind: ", schedule);
+    assertFalse(schedule.matches("(?s).*kind: \"?(kill|pause|power).*"), schedule);
+  }
+
+  @Test
+  void a_chaos_run_with_a_fault_of_the_network_passes() throws IOException {
+    attach(" --testing");
+    long commit =
+        Tool.rows(mqctl.run("-o json status").done()).stream()
+            .mapToLong(row -> row.number("commit", 0))
+            .max()
+            .orElseThrow();
+    Path schedule =
+        Files.writeString(
+            mqctl.state().resolve("schedule.yaml"),
+            """
+            duration: 5m
+            linger: 100ms
+            faults:
+              - {when: commit >= %d, kind: isolate, nodes: follower, for: 1s}
+            """
+                .formatted(commit + 50));
+
+    String verdict =
+        mqctl
+            .run(
+                "chaos run --rate 50 --minimum 1 --schedule %s --runs %s"
+                    .formatted(schedule, mqctl.state().resolve("runs")))
+            .done();
+
     assertContains(": OK ", verdict);
   }
 

@@ -8,13 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.RequiredProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
-import io.mq.shared.client.MqClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -53,6 +51,15 @@ class UsersIT {
         "PATH=%s:$PATH; export AWS_EC2_METADATA_DISABLED=true no_proxy='*'\n"
             .formatted(mqctl.launcher().getParent());
     return mqctl.runProgram(Path.of("/bin/sh"), "-ec", prelude + script).done();
+  }
+
+  /** Runs a command on the clusters of a tool, with one more variable. */
+  private static String runWith(Tool mqctl, String variable, String value, String words)
+      throws Exception {
+    try (Tool other =
+        new Tool(Map.of("XDG_STATE_HOME", mqctl.state().toString(), variable, value))) {
+      return other.run(words).done();
+    }
   }
 
   /** Returns the first script below a heading of the manual. */
@@ -112,12 +119,12 @@ class UsersIT {
 
     waitFor("the entry")
         .until(() -> mqctl.run("entries").out(), said -> said.contains("put plenty"));
-    String shown = shell(mqctl, "MQ_TOKEN=" + shop + " mqctl entries -n 30 -o json");
+    String shown = runWith(mqctl, "MQ_TOKEN", shop, "entries -n 30 -o json");
     assertTrue(shown.contains("hello") && !shown.matches("(?s).*(plenty|wages).*"), shown);
   }
 
   /** Returns the status with which each node answers curl. */
-  private static String statuses(Tool mqctl, String options) throws Exception {
+  static String statuses(Tool mqctl, String options) throws Exception {
     return shell(
         mqctl,
         "for url in %s; do curl -s -o /dev/null -w '%%{http_code} ' %s $url/status; done"
@@ -130,7 +137,7 @@ class UsersIT {
       Path file = Files.writeString(mqctl.state().resolve("open.yaml"), "nodes: [{ip: 0.0.0.0}]\n");
       Tool.Ended refused = mqctl.run("cluster up -f " + file);
       assertTrue(refused.status() != 0 && refused.err().contains("MQ_OPEN"), refused.toString());
-      shell(mqctl, "MQ_OPEN=true mqctl cluster up -f " + file);
+      runWith(mqctl, "MQ_OPEN", "true", "cluster up -f " + file);
       mqctl.run("restart n1").done();
       for (String command : List.of("status", "doctor", "logs n1")) {
         waitFor(command)
@@ -194,64 +201,7 @@ class UsersIT {
     }
   }
 
-  @Test
-  @Tag("soak")
-  @Tag("idle")
-  void under_load_the_ca_is_replaced_and_a_removed_user_is_out_within_five_seconds()
-      throws Exception {
-    try (Tool mqctl = new Tool()) {
-      // With --file, mqctl does not tell the nodes: they must notice the change by themselves.
-      Path file = mqctl.state().resolve("users.yaml");
-      String stays = mqctl.run("user add stays --produce a --consume * -f " + file).done();
-      String leaves = mqctl.run("user add leaves --produce b -f " + file).done();
-      mqctl.run("cluster up --tls --users " + file).done();
-      mqctl.run("topic create a b").done();
-      try (MqClient staying = client(mqctl, stays);
-          MqClient leaving = client(mqctl, leaves)) {
-        Producers others = Producers.start(staying, "a", 8);
-        Producers removed = Producers.start(leaving, "b", 8);
-        removed.awaitMorePuts(1_000);
-        List<String> before = termsAndPids(mqctl);
-        mqctl.run("tls rotate --ca").done();
-        removed.awaitMorePuts(1_000);
-
-        long startNanos = System.nanoTime();
-        mqctl.run("user remove leaves -f " + file).done();
-        String curl =
-            "--cacert %s -H 'Authorization: Bearer %s'"
-                .formatted(mqctl.run("tls ca").done(), leaves);
-        waitFor("the refusal").until(() -> statuses(mqctl, curl).equals("401 401 401"));
-        Duration taken = Duration.ofNanos(System.nanoTime() - startNanos);
-        System.out.println(
-            "The removed user was out on all nodes after " + taken.toMillis() + " ms.");
-        removed.stop();
-        others.awaitMorePuts(1_000);
-        others.stop();
-
-        assertTrue(taken.toSeconds() < 5, taken::toString);
-        assertTrue(removed.firstSentAfter(startNanos + taken.toNanos()).isEmpty());
-        assertEquals(List.of(), others.refusals());
-        assertEquals(before, termsAndPids(mqctl));
-        others.assertAllCameThrough(staying, "a");
-        removed.assertAllCameThrough(staying, "b");
-      }
-    }
-  }
-
-  private static ClusterState state(Tool mqctl) {
+  static ClusterState state(Tool mqctl) {
     return new ClusterFolder(mqctl.folder("default")).read().orElseThrow();
-  }
-
-  private static MqClient client(Tool mqctl, String token) {
-    ClusterState state = state(mqctl);
-    return new MqClient(
-        state.clientUrls(),
-        state.clientSettings().withCredentials(state.credentials().withToken(token)));
-  }
-
-  private static List<String> termsAndPids(Tool mqctl) throws Exception {
-    return Tool.rows(mqctl.run("-o json status").done()).stream()
-        .map(row -> row.fields().get("term") + " " + row.fields().get("pid"))
-        .toList();
   }
 }
