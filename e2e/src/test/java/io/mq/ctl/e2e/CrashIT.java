@@ -361,7 +361,7 @@ class CrashIT {
           """
           mkdir data && echo old > data/f
           "$MQ/mqctl/bin/mqctl" chaos crash --data data --only kill -- \\
-            sh -ec 'sh ../upload; echo new > data/t; mv data/t data/f'
+            sh -ec 'sh ../upload; echo new > data/t; mv data/t data/f' < /dev/null
           """;
 
       assertSays(0, "^OK", withoutRoot(script));
