@@ -137,7 +137,7 @@ class UsersIT {
       Path file = Files.writeString(mqctl.state().resolve("open.yaml"), "nodes: [{ip: 0.0.0.0}]\n");
       Tool.Ended refused = mqctl.run("cluster up -f " + file);
       assertTrue(refused.status() != 0 && refused.err().contains("MQ_OPEN"), refused.toString());
-      runWith(mqctl, "MQ_OPEN", "true", "cluster up -f " + file);
+      shell(mqctl, "MQ_OPEN=true mqctl cluster up -f " + file);
       mqctl.run("restart n1").done();
       for (String command : List.of("status", "doctor", "logs n1")) {
         waitFor(command)
