@@ -77,7 +77,6 @@
     <lint>changed</lint>
     <!-- Which kinds of tests run, by the end of their classes' names: Test, IT or Soak. -->
     <tests>Test</tests>
-    <tests.left.out>soak</tests.left.out>
     <!-- Where build/testing records what each class of tests has cost. -->
     <test.costs>${maven.multiModuleProjectDirectory}/target/test-costs</test.costs>
     <!-- End-to-end tests often wait, so more run at a time than there are cores. Three JVMs keep two cores busy. More would
@@ -430,7 +429,6 @@
             <includes>
               <include>%regex[.*(${tests})\.class]</include>
             </includes>
-            <excludedGroups>${tests.left.out}</excludedGroups>
             <forkCount>${unit.forks}</forkCount>
             <argLine>${test.jvm} ${unit.compilers}</argLine>
             <trimStackTrace>false</trimStackTrace>

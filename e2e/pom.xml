@@ -123,7 +123,6 @@
           <includes>
             <include>%regex[.*(${tests})\.class]</include>
           </includes>
-          <excludedGroups>${tests.left.out}</excludedGroups>
           <forkCount>${e2e.forks}</forkCount>
           <!-- The nodes do the work; the test JVMs need no second compiler. -->
           <argLine>${test.jvm} ${e2e.compilers}</argLine>
