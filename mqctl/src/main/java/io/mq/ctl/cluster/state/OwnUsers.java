@@ -22,6 +22,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The users that mqctl stores itself, in the folder of a local cluster or of servers.
@@ -101,13 +102,22 @@ public final class OwnUsers {
     } catch (ConfigException e) {
       return; // mqctl has not written this, and whoever reads it next reports the error.
     }
-    if (text.equals(UsersFile.writeAsPrefixes(users))) {
+    if (isSameText(text, UsersFile.writeAsPrefixes(users))) {
       try (AtomicFile next = AtomicFile.replacing(file)) {
         Files.writeString(
             next.draft(), UsersFile.write(users.stream().map(OwnUsers::withStars).toList()));
         next.commit();
       }
     }
+  }
+
+  /** Earlier releases put fewer texts into quotes than today's writer, such as {@code 1:30}. */
+  private static boolean isSameText(String stored, String written) {
+    String[] old = stored.split("\n", -1);
+    String[] now = written.split("\n", -1);
+    return old.length == now.length
+        && IntStream.range(0, old.length)
+            .allMatch(i -> old[i].equals(now[i]) || old[i].equals(now[i].replace("\"", "")));
   }
 
   private static User withStars(User user) {

@@ -19,6 +19,7 @@ import io.mq.node.server.http.InFlightLimit;
 import io.mq.node.server.http.Transfer;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.shared.id.NodeId;
+import io.mq.shared.config.TopicFields;
 import io.mq.shared.wire.ErrorCode;
 import io.mq.shared.wire.Headers;
 import java.util.ArrayList;
@@ -38,7 +39,6 @@ import java.util.function.Function;
  */
 public final class ReplicaClient {
 
-  private static final int MAX_ATTRIBUTE_CHARS = 65_536;
   private static final String ANY_IS_FULL =
       "the topic or one of its subscribers has reached its limit";
 
@@ -232,10 +232,10 @@ public final class ReplicaClient {
           case Command _ -> Map.of();
         };
     int chars = attributes.isEmpty() ? 0 : attributes.toString().length();
-    if (chars > MAX_ATTRIBUTE_CHARS) {
+    if (chars > TopicFields.MAX_ATTRIBUTE_CHARS) {
       throw ApiException.badRequest(
           "the attributes of a topic may have "
-              + MAX_ATTRIBUTE_CHARS
+              + TopicFields.MAX_ATTRIBUTE_CHARS
               + " characters together; these have "
               + chars);
     }
