@@ -262,7 +262,8 @@ class SandboxIT {
     mqctl.run("put orders first").done();
     assertEquals("first", mqctl.run("get orders").done());
 
-    String served = "when: acknowledged >= 20, until: acknowledged > 5 or failed > 5 or unknown > 5";
+    String served =
+        "when: acknowledged >= 20, until: acknowledged > 5 or failed > 5 or unknown > 5";
     Path schedule = Schedules.of(folder, served + ", kind: isolate, nodes: n1, for: 2m");
     String run = "chaos run --cluster naive --schedule " + schedule + " --runs " + folder;
     // Whether a run this short meets the program's bugs is up to chance.
