@@ -108,7 +108,7 @@ class SimulationIT {
 
   @Test
   void a_drawn_system_is_convicted_only_with_its_bug_and_is_ok_only_when_all_was_tried() {
-    LongStream.range(0, 12 * SEEDS).forEach(DrawnSystems::check);
+    LongStream.range(0, 12L * SEEDS).forEach(DrawnSystems::check);
   }
 
   @Test

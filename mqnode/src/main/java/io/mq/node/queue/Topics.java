@@ -238,7 +238,8 @@ final class Topics {
   private void unsubscribe(TopicQueue subscriber) {
     subscribers.remove(subscriber);
     TopicQueue source = subscriber.source().map(topics::get).orElse(null);
-    if (source == null || format < Formats.FORMER_SUBSCRIBERS) {
+    // Before 0.12.0, a topic could name itself as its source.
+    if (source == null || source == subscriber || format < Formats.FORMER_SUBSCRIBERS) {
       return;
     }
     count(source, -1);

@@ -164,7 +164,7 @@ final class HostLimitsIT {
     waitFor("a put beside the slow senders")
         .failFast(() -> assertTrue(node.isAlive(), log()))
         .ignoreExceptionsInstanceOf(IOException.class)
-        .until(() -> client.call("POST", MESSAGES, "{\"messages\":[\"a\"]}").statusCode() == 201);
+        .until(() -> put(1) == 201);
     for (Socket socket : slow) {
       socket.close();
     }
@@ -196,7 +196,12 @@ final class HostLimitsIT {
 
   private int put(int bytes) throws Exception {
     return client
-        .call("POST", MESSAGES, "{\"messages\": [\"" + "x".repeat(bytes) + "\"]}")
+        .call(
+            "POST",
+            MESSAGES,
+            "{\"messages\": [\"" + "x".repeat(bytes) + "\"]}",
+            "Content-Type",
+            "application/json")
         .statusCode();
   }
 

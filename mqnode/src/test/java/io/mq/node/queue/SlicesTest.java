@@ -24,6 +24,9 @@ class SlicesTest {
     List<Command> same = Backlog.commands(sliced);
 
     for (int i = 0; i < commands.size(); i++) {
+      if (commands.get(i) instanceof Command.Mark) {
+        continue; // No leader proposes it in these two formats.
+      }
       Result expected = whole.apply(commands.get(i));
       Result result = sliced.apply(same.get(i));
       if (result.equals(Result.Refused.BEHIND)) {

@@ -98,14 +98,20 @@ final class ConfigParser {
       return Optional.empty();
     }
     ConfigValue root = value(first.get(), "", 1);
-    while (isStrict && next().orElse(null) instanceof Token token) {
-      ConfigValue next = value(token, "", 1);
+    if (isStrict) {
+      refuseFurtherDocuments();
+    }
+    return Optional.of(root);
+  }
+
+  private void refuseFurtherDocuments() throws ConfigException {
+    for (Optional<Token> token = next(); token.isPresent(); token = next()) {
+      ConfigValue next = value(token.get(), "", 1);
       if (!next.isBlank()) {
         throw new ConfigException(
             next.place() + "the file has a second document; move its content into the first");
       }
     }
-    return Optional.of(root);
   }
 
   private Optional<Token> next() throws ConfigException {

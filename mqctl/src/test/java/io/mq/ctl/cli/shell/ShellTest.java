@@ -167,7 +167,7 @@ class ShellTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "put t order #5",
+        "put t order # 5",
         "put t it's Bob's",
         "put t f(\"x\")",
         "put t C:\\temp",

@@ -334,13 +334,13 @@ class DiagnosisTest {
 
   @Test
   void advises_a_stop_and_a_start_if_a_node_is_from_before_the_last_release() {
-    version = "0.12.0 (formats 12 to 13)";
+    version = "0.13.0 (formats 13 to 15)";
     for (int number = 1; number <= 4; number++) {
       up(number, "FOLLOWER", 4, 100);
     }
 
     assertEquals(
-        "The release on n5 is too old to run beside mq 0.12.0 (formats 12 to 13); stop all nodes,"
+        "The release on n5 is too old to run beside mq 0.13.0 (formats 13 to 15); stop all nodes,"
             + " then start them with the new version.",
         diagnose().reasons().getFirst());
   }
