@@ -55,9 +55,7 @@ final class SharedCluster implements BeforeAllCallback, AfterEachCallback, After
     if (nodes.mqctl == null) {
       nodes.mqctl = new Tool();
       Path file = Files.writeString(nodes.mqctl.state().resolve("shared.yaml"), SETTINGS);
-      nodes.mqctl.run("cluster up --no-wait -f " + file).done();
-      nodes.mqctl.run("elect n1").done(); // Sooner than a timeout.
-      nodes.mqctl.run("wait leader 2m").done();
+      nodes.mqctl.run("cluster up -f " + file).done();
       return nodes.mqctl;
     }
     Tool mqctl = nodes.mqctl;
