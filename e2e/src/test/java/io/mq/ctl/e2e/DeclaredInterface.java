@@ -187,7 +187,7 @@ final class DeclaredInterface implements AutoCloseable {
     // The option takes these too, although it completes only one name for each fault.
     kinds.forEach(kind -> entries.add("option mqctl chaos run --faults VALUE " + kind));
     kinds.forEach(kind -> entries.add("input schedule kind: " + kind));
-    names("topic settings", "node.server.api.SettingsJson", "NAMES");
+    names("topic settings", "shared.config.TopicFields", "NAMES");
     names("message options", "node.server.api.Requests", "MESSAGE_FIELDS");
   }
 
