@@ -42,7 +42,11 @@ class SearchIT extends SearchOnRedis {
     List<JsonObject> cells =
         Json.parse(Files.readString(folder.resolve("runs/latest/search.json"))).objects("cells");
     assertSays(4, "VIOLATION", mqctl.run("chaos check " + cells.getFirst().text("folder")));
-    String repeat = cells.getFirst().text("command").replace("chaos run", "chaos run --tries 2");
+    String repeat =
+        cells
+            .getFirst()
+            .text("command")
+            .replace("chaos run", "chaos run --tries 2 --runs " + folder.resolve("again"));
     assertSays(
         4, "VIOLATION .*no fixture.*It has shown once, in one try(?!.*VIOLATION)", shell(repeat));
 
