@@ -153,8 +153,9 @@
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Before Failsafe ends a build in which a test has failed. -->
             <id>summary</id>
-            <phase>verify</phase>
+            <phase>post-integration-test</phase>
             <goals>
               <goal>exec</goal>
             </goals>

@@ -56,8 +56,7 @@ final class Offspring {
       }
     }
     running.forEach((pid, last) -> {
-      // The ticks of a process whose parent is ours have moved into those of that parent.
-      if (!now.containsKey(pid) && !now.containsKey(last.parent())) {
+      if (!now.containsKey(pid) && !hasHeir(last, now)) {
         ticksOfEnded += last.ticks();
       }
     });
@@ -65,6 +64,12 @@ final class Offspring {
     runningJvms.retainAll(now.keySet());
     long ticks = ticksOfEnded + now.values().stream().mapToLong(Stat::ticks).sum();
     return new Totals(ticks / TICKS_PER_SECOND, jvms);
+  }
+
+  /** The ticks of a process that has ended move to its parent, and from there to the next. */
+  private boolean hasHeir(Stat ended, Map<Long, Stat> now) {
+    Stat parent = running.get(ended.parent());
+    return now.containsKey(ended.parent()) || (parent != null && hasHeir(parent, now));
   }
 
   private void sort(long pid, Stat stat, Map<Long, Stat> ours) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -32,7 +33,9 @@ import tools.jackson.databind.json.JsonMapper;
 @Timeout(600)
 class OutputFormatsIT {
 
-  private static final JsonMapper JSON = new JsonMapper();
+  /** Some commands print one document for each line, of which the first is compared. */
+  private static final JsonMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
 
   /** Command lines that print data, with the fields that they print. */
   private static final Map<String, List<String>> DATA = new LinkedHashMap<>();
@@ -255,7 +258,7 @@ class OutputFormatsIT {
       List<String> all = new ArrayList<>(fields);
       all.addAll(NOT_IN_TSV.getOrDefault(call, List.of()));
       assertFields(all, JSON::readTree, call + " -o json");
-      assertFields(all, text -> JSON.valueToTree(new Yaml().load(text)), call + " -o yaml");
+      assertFields(all, text -> JSON.valueToTree(new Yaml().loadAll(text).iterator().next()), call + " -o yaml");
       List<String> lines = mqctl(call + " -o tsv").lines().toList();
       assertEquals(fields, List.of(lines.getFirst().split("\t")), call);
       for (String line : lines) {
