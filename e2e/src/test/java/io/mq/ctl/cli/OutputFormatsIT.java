@@ -258,7 +258,10 @@ class OutputFormatsIT {
       List<String> all = new ArrayList<>(fields);
       all.addAll(NOT_IN_TSV.getOrDefault(call, List.of()));
       assertFields(all, JSON::readTree, call + " -o json");
-      assertFields(all, text -> JSON.valueToTree(new Yaml().loadAll(text).iterator().next()), call + " -o yaml");
+      assertFields(
+          all,
+          text -> JSON.valueToTree(new Yaml().loadAll(text).iterator().next()),
+          call + " -o yaml");
       List<String> lines = mqctl(call + " -o tsv").lines().toList();
       assertEquals(fields, List.of(lines.getFirst().split("\t")), call);
       for (String line : lines) {
