@@ -217,6 +217,9 @@ final class AllowedStates {
         }
         failed.add(stale);
       }
+      if (kind == BTRFS) {
+        addWritesOnto(replay.disk(first).running.bytes(inode), failure);
+      }
       for (int each = first; each <= point; each++) {
         long pages = pagesMovedBy(each - 1);
         if (pages != 0) {
@@ -225,6 +228,20 @@ final class AllowedStates {
         failed.add(replay.disk(each).running.bytes(inode));
         ends.add(
             each > failure ? replay.sizeAfterFailedSync(each, failure) : failed.getLast().size());
+      }
+    }
+
+    /**
+     * btrfs can also drop those pages from its cache. The program then reads the old bytes again,
+     * and a later write to a part of such a page lands among them.
+     */
+    private void addWritesOnto(Bytes old, int failure) {
+      Bytes bytes = old;
+      for (int call = failure; call < point; call++) {
+        if (replay.call(call) instanceof Call.Write write && write.inode() == inode) {
+          bytes = bytes.write(write.offset(), write.bytes());
+          failed.add(bytes);
+        }
       }
     }
 
