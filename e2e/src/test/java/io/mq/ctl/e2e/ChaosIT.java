@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.assertThroughout;
 import static io.mq.ctl.Waits.waitFor;
+import static io.mq.ctl.e2e.Schedules.PATIENT_RUN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
@@ -45,7 +46,7 @@ class ChaosIT {
             paced + "kind: partition, nodes: leader | rest");
     try (Tool mqctl = new Tool()) {
       Ended run =
-          mqctl.run("chaos run -n 3 --rate 100 --schedule " + schedule + " --runs " + folder);
+          mqctl.run(PATIENT_RUN + "-n 3 --rate 100 --schedule " + schedule + " --runs " + folder);
 
       assertEquals(0, run.status(), run.toString());
       assertTrue(run.out().contains(": OK "), run.toString());
@@ -82,7 +83,8 @@ class ChaosIT {
     try (Tool mqctl = new Tool()) {
       mqctl.run("cluster up -f " + patientNodes()).done();
 
-      Ended run = mqctl.run("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
+      Ended run =
+          mqctl.run(PATIENT_RUN + "--rate 100 --schedule " + schedule + " --runs " + folder);
 
       assertEquals(0, run.status(), run.toString());
       JsonObject effective = verdict().object("faults");
@@ -150,7 +152,8 @@ class ChaosIT {
       mqctl.run("wipe n2").done();
       mqctl.run("node rejoin n2 --timeout 120s").done();
 
-      Ended run = mqctl.run("chaos run --rate 100 --schedule " + schedule + " --runs " + folder);
+      Ended run =
+          mqctl.run(PATIENT_RUN + "--rate 100 --schedule " + schedule + " --runs " + folder);
 
       assertEquals(0, run.status(), run.toString());
       assertEquals(2, verdict().object("faults").number("bit-flip"), run.toString());

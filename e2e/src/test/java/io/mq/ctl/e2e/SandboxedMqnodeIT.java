@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.e2e.Schedules.PATIENT_RUN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -34,7 +35,8 @@ class SandboxedMqnodeIT {
       Path data = mqctl.folder("default").resolve("n1/data/queues");
       assertTrue(Files.exists(data.resolve("segment-0000000002.log")), "the log has a second file");
 
-      Ended run = mqctl.run("chaos run --minimum 20 --schedule " + schedule + " --runs " + folder);
+      Ended run =
+          mqctl.run(PATIENT_RUN + "--minimum 20 --schedule " + schedule + " --runs " + folder);
 
       LiveRun.ok(run, folder).hasEffective(1, "power-loss");
       assertEquals(message, mqctl.run("get t --timeout 1m").done());

@@ -12,6 +12,12 @@ import java.util.stream.Stream;
  */
 final class Schedules {
 
+  /**
+   * For a run that restarts JVMs. By default it ends after ten seconds without an acknowledgement,
+   * and on a busy machine a node can need longer than that to start.
+   */
+  static final String PATIENT_RUN = "chaos run --back-within 3m ";
+
   private Schedules() {}
 
   /** Returns a schedule that ends with its last fault. */

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import static io.mq.ctl.e2e.Schedules.PATIENT_RUN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -135,8 +136,9 @@ class SqsIT extends SqsFixture {
             """);
     Tool.Ended run =
         mqctl.run(
-            "chaos run --workload sqs -c 3 --minimum 20 --schedule %s --runs %s"
-                .formatted(schedule, runs));
+            PATIENT_RUN
+                + "--workload sqs -c 3 --minimum 20 --schedule %s --runs %s"
+                    .formatted(schedule, runs));
 
     LiveRun.ok(run, runs).hasSeen(FaultOutcome.class, it -> it.problem().isEmpty());
     assertTrue(run.out().contains("all linearizable"), "no checker has judged it: " + run);
