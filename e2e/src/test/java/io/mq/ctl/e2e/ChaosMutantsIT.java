@@ -19,6 +19,11 @@ class ChaosMutantsIT {
 
   @TempDir Path folder;
 
+  /**
+   * Each client puts into the isolated leader until its first get, whose outcome stays unknown.
+   * Such a get may have taken one message of its topic, and so hides one loss. With far more topics
+   * than clients, most lost messages are in a topic without one.
+   */
   @Test
   void a_leader_that_answers_before_the_commit_is_found() throws Exception {
     // The isolated leader goes on answering for as long as its election timeout.
@@ -29,12 +34,12 @@ class ChaosMutantsIT {
     Path schedule =
         Schedules.of(
             folder,
-            "when: acknowledged >= 50, kind: isolate, nodes: leader, for: 2m,"
-                + " until: elections >= 1 and acknowledged >= 400");
+            "when: acknowledged >= 200, kind: isolate, nodes: leader, for: 2m,"
+                + " until: elections >= 1 and acknowledged >= 200");
     find(
         folder,
         "answers-before-commit",
-        "-f " + cluster + " --rate 100 --schedule " + schedule,
+        "-f " + cluster + " -c 24 --topics 100 --sessions none --rate 100 --schedule " + schedule,
         List.of("LOST", "FALSE_EMPTY"));
   }
 
