@@ -85,7 +85,11 @@ class TutorialIT {
   void the_registers_are_convicted_while_their_cache_answers_for_the_leader() throws Exception {
     Files.writeString(
         folder.resolve("cut.yaml"),
-        "{duration: 12s, faults: [{at: 0s, kind: partition, nodes: n1 | rest, for: 12s}]}");
+        """
+        duration: 4m
+        linger: 0s
+        faults: [{kind: partition, nodes: n1 | rest, until: acknowledged >= 150, for: 3m}]
+        """);
 
     String output =
         ExampleFolder.registers(folder)

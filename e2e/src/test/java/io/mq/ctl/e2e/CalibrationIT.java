@@ -64,7 +64,7 @@ class CalibrationIT {
           new Case("unique-ids mixed-types", PARTITIONED, OK, "all ids unique"),
           new Case("bank interleaves", CALM, VIOLATION, "WRONG_TOTAL.* the total must be 100"),
           new Case("g-counter lazy", CALM, OK, "all sums right"),
-          new Case("broadcast restless", "-n 2 --duration 2s --faults none", OK, "no element lost"),
+          new Case("broadcast restless", "-n 2 " + COUNTED, OK, "no element lost"),
           new Case(
               "echo half-fails",
               "-n 3 --duration 4s --faults none",

@@ -79,15 +79,6 @@ class ProgramsIT {
         .done();
   }
 
-  /** Returns -1 if the node does not answer in time. */
-  private long term(String node) throws IOException {
-    return Tool.rows(mqctl.run("-o json status").out()).stream()
-        .filter(row -> row.text("node", "").equals(node))
-        .mapToLong(row -> row.fields().get("term") instanceof Long term ? term : -1)
-        .findAny()
-        .orElseThrow();
-  }
-
   private List<String> leaders() {
     Stream<String> rows = mqctl.run("status").out().lines();
     return rows.filter(row -> row.contains(" leader ")).map(row -> row.split(" ")[0]).toList();
@@ -195,11 +186,15 @@ class ProgramsIT {
     awaitRole("n2", "follower");
 
     awaitOnlyLeader("n1");
-    long before = waitFor("the term of n1").until(() -> term("n1"), term -> term > 0);
-    waitFor("n2 knows that term").until(() -> term("n2") >= before);
-    mqctl.run("", "partition", "n1 | n2 n3", "--for", "3s").done();
-    // One slow reading can miss the two seconds in which n2 leads, but its term stays.
-    waitFor("a new term behind the cut").until(() -> term("n2") > before);
+    // A lasting cut gives n2 all the time that it needs to take over. A short one then replaces it.
+    mqctl.run("", "partition", "n1 | n2 n3").done();
+    awaitRole("n2", "leader");
+    List<String> lasting = faults();
+    mqctl.run("", "partition", "n1 | n2 n3", "--for", "5s").done();
+    for (String row : lasting) {
+      String[] fields = row.split("\t");
+      mqctl.run("fault clear " + fields[0] + " --id " + fields[1]).done();
+    }
     awaitRole("n2", "follower");
 
     // Each node's fault has a lease of its own, and that of n3 began last.
