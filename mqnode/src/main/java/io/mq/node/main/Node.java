@@ -407,6 +407,11 @@ final class Node {
     return clientApi.routes();
   }
 
+  /** Returns how many requests wait for messages on the client port. */
+  int waitingClients() {
+    return clientApi.limits().waitingRequests();
+  }
+
   /** Finds out whether the cluster would keep its quorum if this node stopped now. */
   StopVerdict checkStop() {
     return loop.checkStop()

@@ -1,5 +1,6 @@
 package io.mq.node.main;
 
+import static io.mq.node.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -97,13 +98,13 @@ abstract class LongPollingFixture {
     for (int i = 0; i < count; i++) {
       waiting.add(send(take(30_000)));
     }
-    awaitEarlierRequests();
+    awaitWaiting(count);
     return waiting;
   }
 
-  /** Sends a request behind the others, so they all wait when it has ended. */
-  void awaitEarlierRequests() throws Exception {
-    assertEquals(404, client.call("POST", TAKE + 300, null).statusCode());
+  /** A later request proves nothing: it can overtake connections that the node has not accepted. */
+  void awaitWaiting(int count) {
+    waitFor(count + " waiting clients").until(() -> cluster.node(leader).waitingClients() == count);
   }
 
   static String response(Socket socket) {

@@ -50,7 +50,7 @@ final class LongPollingIT extends LongPollingFixture {
         send(
             "POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: AmazonSQS.ReceiveMessage\r\n"
                 + "Content-Length: %d\r\n\r\n%s".formatted(body.length(), body));
-    awaitEarlierRequests();
+    awaitWaiting(1);
 
     client.call("DELETE", "/v1/topics/t", null);
 
@@ -109,7 +109,7 @@ final class LongPollingIT extends LongPollingFixture {
   void given_a_client_that_disconnects_after_a_late_crlf_then_it_takes_no_message()
       throws Exception {
     Socket waiting = send(take(30_000));
-    awaitEarlierRequests();
+    awaitWaiting(1);
     waiting.getOutputStream().write("\r\n".getBytes(StandardCharsets.US_ASCII));
     waiting.shutdownOutput();
     assertEquals("", response(waiting), "the node closes the connection");

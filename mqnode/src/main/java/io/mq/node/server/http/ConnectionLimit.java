@@ -112,6 +112,10 @@ final class ConnectionLimit implements SelectorManager.AcceptListener {
     waits.decrementAndGet();
   }
 
+  int waits() {
+    return waits.get();
+  }
+
   /** Blocks the thread that accepts connections while there is no room. */
   @Override
   public void onAccepting(SelectableChannel channel) {

@@ -97,4 +97,9 @@ public record Limits(
   public int maxConnections() {
     return connections.maxLasting();
   }
+
+  /** Returns how many requests wait for messages. */
+  public int waitingRequests() {
+    return connections.waits();
+  }
 }
