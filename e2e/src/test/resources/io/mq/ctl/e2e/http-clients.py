@@ -58,12 +58,15 @@ def check(client, folder):
         got = result(process)
         assert got[0] == status and text in got[1], (client, status, got)
 
-    waiting = [begin("POST", "/messages/take?waitMillis=30000") for _ in range(2)]
     expect("413", "TOO_LARGE", begin("POST", "/messages", json.dumps({"messages": ["x" * 5_000_000]})))
     expect("404", "TOPIC_UNKNOWN", begin("POST", "-missing/messages", '{"messages": ["a"]}'))
+
+    # No wait may be longer. On a busy machine each client needs seconds to start, so few start within it.
+    waiting = [begin("POST", "/messages/take?waitMillis=30000") for _ in range(2)]
+    expect("404", "QUEUE_EMPTY", begin("POST", "/messages/take?waitMillis=1000"))
     waiting[0].kill()
     waiting[0].wait()
-    expect("404", "QUEUE_EMPTY", begin("POST", "/messages/take?waitMillis=1000"))
+    assert call("POST", topic + "/messages/take?waitMillis=1000").status_code == 404
     expect("201", "count", begin("POST", "/messages", '{"messages": ["a", "b", "c"]}'))
     expect("200", '"a"', waiting[1])
 
