@@ -26,7 +26,7 @@ class ChaosMutantsIT {
    */
   @Test
   void a_leader_that_answers_before_the_commit_is_found() throws Exception {
-    // The isolated leader goes on answering for as long as its election timeout.
+    // With these timeouts, the clients have found the leader that the fault isolates.
     Path cluster =
         Files.writeString(
             folder.resolve("patient.yaml"),

@@ -16,6 +16,7 @@ import io.mq.node.queue.command.Result.Refusal;
 import io.mq.node.queue.command.StoredMessage;
 import io.mq.node.raft.Configuration;
 import io.mq.node.raft.Mutants;
+import io.mq.node.raft.RaftSettings;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.AdminOutcome;
 import io.mq.node.replica.Answer;
@@ -57,7 +58,7 @@ final class NodeMutants {
     replica("takes-two", port -> new Changed(port, NodeMutants::greedy, NodeMutants::firstOnly));
     replica("forgets-sessions", port -> new Changed(port, NodeMutants::bare, answer -> answer));
     replica("forgets-half-applied", port -> new HalfApplying(port, NodeMutants::bare));
-    replica("answers-before-commit", Hasty::new);
+    ALL.put("answers-before-commit", new AnswersBeforeCommit());
     replica("calls-unknown-done", port -> new Changed(port, c -> c, NodeMutants::unknownIsDone));
     replica("empty-when-not-leader", EmptyWhenLost::new);
     replica("makes-up-messages", MakesUp::new);
@@ -262,6 +263,27 @@ final class NodeMutants {
       for (int index = half; index < commands.size(); index++) {
         client.accept(unknown, index);
       }
+    }
+  }
+
+  /**
+   * Has a {@link Hasty} leader that steps down only for a later term. That is safe in Raft, and
+   * lets the bug show for as long as the leader is isolated.
+   */
+  private static final class AnswersBeforeCommit extends NodeParts {
+    @Override
+    ReplicaPort replica(ReplicaPort replica) {
+      return new Hasty(replica);
+    }
+
+    @Override
+    Rules rules() {
+      return new Rules() {
+        @Override
+        public boolean lostQuorum(long ticksSinceQuorum, RaftSettings settings) {
+          return false;
+        }
+      };
     }
   }
 
