@@ -179,6 +179,8 @@ class Database:
             f, key, value = step
             if f == "r":
                 step[2] = self.values.get(key)
+                if "reverses" in TRAITS and step[2]:
+                    step[2] = step[2][::-1]
             else:
                 self.values[key] = value if f == "w" else [*self.values.get(key, []), value]
             done += 1

@@ -21,16 +21,20 @@ class MaelstromTestIT {
   private static final Path NODE =
       Tool.root().resolve("e2e/src/test/resources/calibration/node.py");
 
+  /**
+   * The appends and reads before and after the load show this bug, so it does not matter how many
+   * requests fit into the time limit.
+   */
   @Test
-  void a_database_without_replication_is_convicted_with_a_report_and_again_from_its_export()
+  void a_database_that_reverses_its_lists_is_convicted_with_a_report_and_again_from_its_export()
       throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run =
           test(
               mqctl,
               "txn-list-append",
-              "--node-count 2 --concurrency 2n --time-limit 4 --rate 50",
-              "selfish");
+              "--node-count 2 --concurrency 2n --time-limit 1 --rate 50",
+              "selfish reverses");
 
       assertEquals(4, run.status(), run.toString());
       JsonObject verdict = Json.parse(run.out());
@@ -52,11 +56,12 @@ class MaelstromTestIT {
     }
   }
 
+  /** The first request of the second client crosses the link, however late it is sent. */
   @Test
   void a_correct_log_passes_with_latency_between_its_nodes() throws Exception {
     try (Tool mqctl = new Tool()) {
       Ended run =
-          test(mqctl, "kafka", "--node-count 2 --time-limit 4 --rate 50 --latency 20", "eager");
+          test(mqctl, "kafka", "--node-count 2 --time-limit 2 --rate 50 --latency 20", "eager");
 
       assertEquals(0, run.status(), run.toString());
       JsonObject verdict = Json.parse(run.out());
@@ -77,14 +82,15 @@ class MaelstromTestIT {
     }
   }
 
-  private static Ended test(Tool mqctl, String workload, String options, String trait)
+  private static Ended test(Tool mqctl, String workload, String options, String traits)
       throws Exception {
     var _ = RequiredProgram.find("python3");
     List<String> words =
         new ArrayList<>(
             List.of(("-o json maelstrom test -w " + workload + " " + options).split(" ")));
     words.addAll(List.of("--runs", mqctl.state().resolve("runs").toString()));
-    words.addAll(List.of("--bin", "python3", "--", "-B", "-S", NODE.toString(), workload, trait));
+    words.addAll(List.of("--bin", "python3", "--", "-B", "-S", NODE.toString(), workload));
+    words.addAll(List.of(traits.split(" ")));
     return mqctl.run("", words.toArray(String[]::new));
   }
 }

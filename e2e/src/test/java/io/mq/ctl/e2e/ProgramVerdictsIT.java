@@ -79,7 +79,7 @@ class ProgramVerdictsIT {
 
   @Test
   void a_grader_writes_a_table_and_judges_no_program_twice() throws Exception {
-    Path file = Tool.naiveProgram().resolveSibling("double-get.yaml");
+    Path file = allPrograms(programs).resolve("delivers-twice.yaml");
     try (Tool mqctl = new Tool()) {
       for (String expected : List.of("failed without faults: ", "1 program judged already")) {
         Ended grade = mqctl.run("chaos grade " + file + " --runs " + folder);
