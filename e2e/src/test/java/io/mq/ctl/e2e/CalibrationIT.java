@@ -41,7 +41,8 @@ class CalibrationIT {
   static final int OK = 0;
   static final int VIOLATION = 4;
 
-  static final String PARTITIONED = "-n 3 --duration 8s";
+  private static final String PARTITIONED =
+      "-n 3 --schedule " + PROGRAMS.resolve("partitioned.yaml");
   private static final String COUNTED = "--schedule " + PROGRAMS.resolve("counted.yaml");
   private static final String CALM = "-n 3 " + COUNTED;
 
@@ -65,9 +66,11 @@ class CalibrationIT {
           new Case("bank interleaves", CALM, VIOLATION, "WRONG_TOTAL.* the total must be 100"),
           new Case("g-counter lazy", CALM, OK, "all sums right"),
           new Case("broadcast restless", "-n 2 " + COUNTED, OK, "no element lost"),
+          // A schedule would turn off the default availability. The setup has sent the first
+          // request, so the first one of the load fails.
           new Case(
               "echo half-fails",
-              "-n 3 --duration 4s --faults none",
+              "-n 1 --duration 2s --faults none",
               VIOLATION,
               "UNAVAILABLE: .* but 100% must succeed"),
           new Case("echo wrong-echo", CALM, VIOLATION, "answered echo .* type must be echo_ok"),

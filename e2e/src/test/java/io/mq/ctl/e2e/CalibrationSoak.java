@@ -1,7 +1,6 @@
 package io.mq.ctl.e2e;
 
 import static io.mq.ctl.e2e.CalibrationIT.OK;
-import static io.mq.ctl.e2e.CalibrationIT.PARTITIONED;
 import static io.mq.ctl.e2e.CalibrationIT.QUICK;
 import static io.mq.ctl.e2e.CalibrationIT.VIOLATION;
 import static io.mq.ctl.e2e.CalibrationIT.assertRightVerdicts;
@@ -21,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
  * number of seeds, and {@code -Dcalibration.cases=kafka} selects programs.
  */
 class CalibrationSoak {
+
+  private static final String PARTITIONED = "-n 3 --duration 8s";
 
   /** The runs mostly wait. A small machine that is also busy needs fewer at once. */
   private static final int CONCURRENT_RUNS = Integer.getInteger("calibration.runs", 28);

@@ -145,8 +145,8 @@ class JunitIT {
       throws IOException {
     try (MqCluster cluster = TestClusters.fromFile(webServer("")).start()) {
       workload(cluster, setThatAddsAndThrows(() -> new IOException("reset")))
-          .faults()
-          .duration(Duration.ofSeconds(1))
+          .options("--schedule=" + Schedules.until("acknowledged >= 50 and unknown >= 10", folder))
+          .duration(Duration.ofMinutes(3))
           .run()
           .assertOk();
       Verdict verdict =
@@ -163,7 +163,7 @@ class JunitIT {
         Tool.Ended shrink = mqctl.run("chaos shrink " + verdict.report().getParent());
         assertTrue(shrink.err().contains("only that test can repeat it"), shrink.toString());
       }
-      assertFails("client() or clients()", cluster.workload("g-set")::run);
+      assertFails("client() or clients()", cluster.workload("g-set").faults()::run);
       assertFails("no option --colour", cluster.workload("g-set").options("--colour")::run);
     }
   }

@@ -27,7 +27,12 @@ final class Schedules {
 
   /** Returns a schedule that ends when so many operations were acknowledged after its faults. */
   static Path thenAcknowledging(int operations, Path folder, String... faults) throws IOException {
-    return write(folder, "until: acknowledged >= " + operations, faults);
+    return until("acknowledged >= " + operations, folder, faults);
+  }
+
+  /** Returns a schedule that ends when a condition holds after its faults. */
+  static Path until(String condition, Path folder, String... faults) throws IOException {
+    return write(folder, "until: " + condition, faults);
   }
 
   /** Only a test that fails reaches the duration. */

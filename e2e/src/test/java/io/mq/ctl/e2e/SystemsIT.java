@@ -60,7 +60,8 @@ class SystemsIT {
             folder,
             "postgresql/cluster.yaml",
             "lin-kv",
-            "-c 3 " + withFault(folder, "kind: isolate, nodes: leader, for: 4s"));
+            "-c 3 "
+                + withFault(folder, "kind: isolate, nodes: leader, until: unknown >= 2, for: 2m"));
 
     LiveRun.ok(run, folder).hasEffective(1, "isolate");
     History history = HistoryReader.read(folder.resolve("latest/history.jsonl"));
@@ -70,13 +71,22 @@ class SystemsIT {
             .noneMatch(each ->
                 each.process().startsWith("drain") && each.outcome() != Operation.Outcome.OK));
     FaultEvent begin = history.faults().getFirst();
+    List<Operation> later =
+        history.operations().stream().filter(each -> each.callIndex() > begin.index()).toList();
+    // The end of the fault is recorded only after it was cleared, so take what has caused that.
+    long endNanos =
+        later.stream()
+            .filter(each -> each.outcome() == Operation.Outcome.UNKNOWN)
+            .mapToLong(Operation::endNanos)
+            .sorted()
+            .skip(1)
+            .findFirst()
+            .orElseThrow();
     assertEquals(
         List.of(),
-        history.operations().stream()
+        later.stream()
             .filter(each -> each.f().equals("write") && each.outcome() == Operation.Outcome.OK)
-            .filter(each ->
-                each.callIndex() > begin.index()
-                    && each.returnNanos() < begin.timeNanos() + 4_000_000_000L)
+            .filter(each -> each.returnNanos() < endNanos)
             .toList());
   }
 
@@ -174,6 +184,10 @@ class SystemsIT {
             print(json.dumps({"body": answer}), flush=True)
         """);
     try (Tool mqctl = new Tool()) {
+      // The client may need longer than the timeout to start.
+      mqctl.run("cluster up --no-wait --timeout 2m -f " + cluster).done();
+      mqctl.run("when up(n1) --timeout 2m").done();
+
       Ended up = mqctl.run("cluster up -f " + cluster);
 
       assertEquals(3, up.status(), up.toString());
