@@ -1,6 +1,7 @@
 package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -210,15 +211,28 @@ class CommandsIT {
     String get = mqctl.run("bench get -d 2m --warmup 0s --batch 9 --prefill 3000 -o json").done();
     assertEquals(3000, Json.parse(get).number("messages"), get);
 
-    Ended put = mqctl.run("bench put -c 2 -d 4s --warmup 1s --topic b -o json");
+    // The measurement counts what ends after the last line of the warm-up, so that line waits.
+    Ended put =
+        mqctl.run(
+            "bench put -c 2 -d 300ms --warmup 300ms --topic b -o json",
+            line -> {
+              if (line.contains("(warm-up)")) {
+                long before = ready("b");
+                waitFor("more puts than clients").until(() -> ready("b") > before + 2);
+              }
+            });
     JsonObject result = Json.parse(put.done());
     assertEquals("put", result.text("operation"));
     assertTrue(result.number("requests") > 0, put.toString());
     assertEquals(0, result.number("refused") + result.number("unknown"), put.toString());
     assertTrue(result.number("p50_us") <= result.number("p99_us"), put.toString());
     assertTrue(put.err().contains("(warm-up)"), put.toString());
-    long stored = Json.parse(mqctl.run("topic show b -o json").done()).number("ready");
-    assertTrue(stored > result.number("messages"), stored + " stored; " + put);
+    waitFor("more messages than in " + put).until(() -> ready("b") > result.number("messages"));
     assertEquals("b", mqctl.run("topic list -o json").done().replaceAll(".*\"topic\":\"|\".*", ""));
+  }
+
+  private long ready(String topic) {
+    String shown = mqctl.run("topic show -o json " + topic).done();
+    return assertDoesNotThrow(() -> Json.parse(shown).number("ready"));
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -61,12 +62,22 @@ class ProgramTimersIT {
   @Test
   void the_end_of_a_pause_does_not_start_a_node_that_has_died() throws Exception {
     ProcessHandle first = ProcessHandle.of(mqctl.pids("default").getFirst()).orElseThrow();
-    mqctl.run("pause all --for 5s").done();
+    mqctl.run("pause all --for 60m").done();
     assertTrue(first.destroyForcibly());
+    first.onExit().join();
 
-    waitFor("the timer has acted").until(() -> events().matches("(?s).*n2 +fault .*expired.*"));
+    expireTimers("n1", "n2");
 
-    // It waits for the lock, which the timer holds until it is done.
+    assertTrue(events().matches("(?s).*n2 +fault .*expired.*"), this::events);
     assertEquals(1, mqctl.run("kill n1").status(), this::events);
+  }
+
+  /** Moves the end of the outages into the past, and runs the command of their timer. */
+  private void expireTimers(String... nodes) throws IOException {
+    for (String node : nodes) {
+      Path timer = mqctl.folder("default").resolve(node).resolve("outage-ends");
+      Files.writeString(timer, Files.readString(timer).replaceFirst("[0-9]+", "1"));
+    }
+    mqctl.run("heal --at 1").done();
   }
 }

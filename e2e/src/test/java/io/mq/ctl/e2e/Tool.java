@@ -33,6 +33,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.condition.OS;
 
@@ -163,8 +164,24 @@ final class Tool implements AutoCloseable {
    * than most commands. {@link #begin} and {@link Screen} use the launcher.
    */
   Ended run(String in, String... words) {
+    return run(in, new StringWriter(), words);
+  }
+
+  /** Runs one command, which waits while a listener handles each text that it prints on stderr. */
+  Ended run(String words, Consumer<String> listener) {
+    StringWriter err =
+        new StringWriter() {
+          @Override
+          public void write(String text, int offset, int length) {
+            super.write(text, offset, length);
+            listener.accept(text.substring(offset, offset + length));
+          }
+        };
+    return run("", err, words.split(" "));
+  }
+
+  private Ended run(String in, StringWriter err, String[] words) {
     StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
     FutureTask<Integer> command =
         new FutureTask<>(() -> {
           InputStream stdin = new ByteArrayInputStream(in.getBytes(StandardCharsets.UTF_8));
