@@ -17,6 +17,7 @@ URL, CA = os.environ["MQ_URL"], os.environ["SSL_CERT_FILE"]
 HEADERS = {"Authorization": "Bearer " + os.environ["MQ_TOKEN"], "Content-Type": "application/json"}
 FETCH = """
 const [method, url, file, headers] = process.argv.slice(1);
+new Request(url); // Loads the code of fetch before the body is awaited.
 const body = method === 'GET' ? undefined : require('fs').readFileSync(file);
 fetch(url, {method, body, headers: JSON.parse(headers)}).then(async response => {
   for await (const part of response.body) process.stdout.write(part);
@@ -47,31 +48,46 @@ def check(client, folder):
     topic = f"{URL}/v1/topics/{client}{URL.rpartition(':')[2]}"
     call("PUT", topic).raise_for_status()
 
-    def begin(method, path, body=""):
-        with tempfile.NamedTemporaryFile("w", dir=folder, delete=False) as file:
-            file.write(body)
-        command = CLIENTS[client](method, topic + path, file.name)
+    def launch(method, path, file):
+        command = CLIENTS[client](method, topic + path, file)
         variables = dict(os.environ, NODE_EXTRA_CA_CERTS=CA)
         return subprocess.Popen(command, stdout=subprocess.PIPE, text=True, env=variables)
+
+    def prepare(path, body=""):
+        """Starts a client, and returns a function that lets it post. It waits for the end of its body until then."""
+        name = os.path.join(tempfile.mkdtemp(dir=folder), "body")
+        os.mkfifo(name)
+        process = launch("POST", path, name)
+        pipe = open(name, "w")  # This returns once the client has started, and opened the other end.
+
+        def post():
+            with pipe:
+                pipe.write(body)
+            return process
+
+        return post
 
     def expect(status, text, process):
         got = result(process)
         assert got[0] == status and text in got[1], (client, status, got)
 
-    expect("413", "TOO_LARGE", begin("POST", "/messages", json.dumps({"messages": ["x" * 5_000_000]})))
-    expect("404", "TOPIC_UNKNOWN", begin("POST", "-missing/messages", '{"messages": ["a"]}'))
+    expect("413", "TOO_LARGE", prepare("/messages", json.dumps({"messages": ["x" * 5_000_000]}))())
+    expect("404", "TOPIC_UNKNOWN", prepare("-missing/messages", '{"messages": ["a"]}')())
 
-    # No wait may be longer. On a busy machine each client needs seconds to start, so few start within it.
-    waiting = [begin("POST", "/messages/take?waitMillis=30000") for _ in range(2)]
-    expect("404", "QUEUE_EMPTY", begin("POST", "/messages/take?waitMillis=1000"))
+    # No wait may be longer. On a busy machine each client needs seconds to start, so all start before it.
+    long_takes = [prepare("/messages/take?waitMillis=30000") for _ in range(2)]
+    short_take = prepare("/messages/take?waitMillis=1000")
+    put = prepare("/messages", '{"messages": ["a", "b", "c"]}')
+    waiting = [take() for take in long_takes]
+    expect("404", "QUEUE_EMPTY", short_take())
     waiting[0].kill()
     waiting[0].wait()
     assert call("POST", topic + "/messages/take?waitMillis=1000").status_code == 404
-    expect("201", "count", begin("POST", "/messages", '{"messages": ["a", "b", "c"]}'))
+    expect("201", "count", put())
     expect("200", '"a"', waiting[1])
 
     # The worker that was killed has taken nothing.
-    subscription = begin("GET", "/subscribe")
+    subscription = launch("GET", "/subscribe", os.devnull)
     limit = threading.Timer(120, subscription.kill)
     limit.start()
     try:
