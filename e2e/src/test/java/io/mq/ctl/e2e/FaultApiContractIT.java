@@ -43,7 +43,6 @@ class FaultApiContractIT {
               .orElseThrow();
       NodeRecord node = state.nodes().getFirst();
       try (AdminClient admin = new AdminClient(state);
-          Faults faults = new Faults(state);
           AdminClient stranger =
               new AdminClient(
                   new ClusterState("both", "id", "secret", "wrong", 0, state.nodes()))) {
@@ -53,7 +52,7 @@ class FaultApiContractIT {
         assertEquals(List.of("f1"), ids(admin.addFaults(node, List.of(delay))));
         waitFor("the delay has met traffic")
             .until(() ->
-                faults.list().succeeded().getOrDefault(node.id(), List.of()).stream()
+                Faults.list(state, admin).succeeded().getOrDefault(node.id(), List.of()).stream()
                     .anyMatch(fault -> fault.evidence().orElseThrow().bytes() > 0));
         assertEquals(List.of("f2", "f3"), ids(admin.addFaults(node, List.of(block, block))));
         assertEquals(

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
 import io.mq.node.raft.Rules;
+import io.mq.node.replica.link.LinkEvents;
 import io.mq.node.replica.link.Links;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.shared.config.ConfigException;
@@ -37,6 +38,7 @@ public final class EmbeddedNode {
       };
 
   private final Path log;
+  private final LinkTap tap = new LinkTap();
   private final AtomicBoolean isEnding = new AtomicBoolean();
   private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
   private volatile CompletableFuture<Void> resumed = CompletableFuture.completedFuture(null);
@@ -71,6 +73,10 @@ public final class EmbeddedNode {
       life.ended.complete(true);
     }
     return life;
+  }
+
+  public LinkTap tap() {
+    return tap;
   }
 
   public boolean isAlive() {
@@ -177,7 +183,13 @@ public final class EmbeddedNode {
     }
 
     @Override
+    LinkEvents incoming(LinkEvents replica) {
+      return tap.before(replica);
+    }
+
+    @Override
     Links links(Links links) {
+      tap.sendThrough(links);
       return (to, message) -> {
         if (runs()) {
           links.send(to, message);

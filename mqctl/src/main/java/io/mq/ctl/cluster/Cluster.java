@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.host.NodeProgram;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.ProgramState;
@@ -402,7 +403,7 @@ public final class Cluster {
   }
 
   /**
-   * Stops all nodes.
+   * Stops all nodes, and ends all faults.
    *
    * @param purge whether to delete the cluster
    * @return the nodes that ran
@@ -426,6 +427,7 @@ public final class Cluster {
         }
       }
       host().runner().shutDown(folder, state(), graceMillis, progress);
+      new FaultFile(folder).delete();
       if (purge) {
         if (folder.isTemporary()) {
           FolderProcesses.kill(folder.path());

@@ -76,6 +76,34 @@ public final class NodeProcesses {
    * term.
    */
   void startCluster(List<NodeRecord> nodes, boolean withLeader, long timeoutMillis) {
+    requireStartable(nodes);
+    try {
+      startInOrder(nodes, withLeader, timeoutMillis);
+    } catch (ClusterException e) {
+      throw withSurvivors(e);
+    }
+  }
+
+  private void requireStartable(List<NodeRecord> nodes) {
+    List<NodeId> alive = ids(host.alive(nodes));
+    host.runner().requireStartable(nodes.stream().filter(it -> !alive.contains(it.id())).toList());
+  }
+
+  /** Adds the nodes that a failed start leaves running, unless they end with this process. */
+  private ClusterException withSurvivors(ClusterException failure) {
+    // A timeout says so itself.
+    if (cluster.folder().isTemporary() || failure.kind() == ClusterException.Kind.UNREACHABLE) {
+      return failure;
+    }
+    List<String> names = ids(running(logOffsets.keySet())).stream().map(this::name).toList();
+    return names.isEmpty()
+        ? failure
+        : failure.withMessage(
+            "%s\nThese nodes have started and keep running: %s; mqctl cluster down stops them."
+                .formatted(failure.getMessage(), String.join(", ", names)));
+  }
+
+  private void startInOrder(List<NodeRecord> nodes, boolean withLeader, long timeoutMillis) {
     requireFitPeers(nodes);
     new SidecarProcess(cluster.folder(), cluster.state()).start(progress, timeoutMillis);
     List<NodeRecord> running = new ArrayList<>();
@@ -141,6 +169,7 @@ public final class NodeProcesses {
 
   /** Starts nodes, waits until they answer, and returns those that run now. */
   public List<NodeRecord> start(List<NodeRecord> nodes, long timeoutMillis) {
+    requireStartable(nodes);
     List<NodeRecord> running = startWithoutWaiting(nodes, timeoutMillis);
     await(running, false, timeoutMillis);
     return running;
@@ -169,6 +198,10 @@ public final class NodeProcesses {
     OldData.convertFor(cluster, nodes, progress);
     ClusterState state = cluster.state();
     requireOwnSharedPort(state);
+    // An mqnode reads its faults from the record. A sidecar lacks them if it has just started.
+    MissedFaults.deliver(
+        cluster,
+        state.nodes().stream().filter(it -> !it.servesAdminApi()).map(NodeRecord::id).toList());
     Map<NodeId, RunState> states = host.states(nodes);
     List<NodeRecord> running = new ArrayList<>();
     for (NodeRecord node : nodes) {
@@ -412,12 +445,27 @@ public final class NodeProcesses {
           ids(running.stream().filter(it -> host.state(it) != RunState.RUNNING).toList()));
     }
     List<NodeRecord> reached =
-        running.stream().filter(node -> host.runner().signal(node, signal)).toList();
+        running.stream()
+            .filter(
+                node -> signal == Signal.KILL ? host.runner().signal(node, signal) : resume(node))
+            .toList();
     if (signal == Signal.KILL) {
       reached.forEach(this::awaitKilled);
     }
     reached.forEach(node -> OutageTimer.cancel(cluster.folder(), node.id()));
     return ids(reached);
+  }
+
+  /** Each node gets its faults before the next one wakes up, so that two cannot slip through. */
+  private boolean resume(NodeRecord node) {
+    boolean wasPaused = host.state(node) == RunState.PAUSED;
+    if (!host.runner().signal(node, Signal.CONT)) {
+      return false;
+    }
+    if (wasPaused && node.servesAdminApi() && host.can(Ability.LOCAL_FILES)) {
+      MissedFaults.deliver(cluster, List.of(node.id()));
+    }
+    return true;
   }
 
   /**

@@ -3,17 +3,15 @@ package io.mq.ctl.cluster;
 import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
-import io.mq.ctl.os.process.ChildProcess;
-import io.mq.ctl.os.process.Launcher;
 import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +22,11 @@ import java.util.stream.Stream;
 public record OutageTimer(Cluster cluster, long epochMillis) {
 
   private static final long POLL_MILLIS = 200;
-  private static final String SCRIPT = "\"$0\" -q --cluster \"$1\" heal --at \"$2\" >&2 &";
+
+  /**
+   * A timer may wait so long for the cluster's lock. One that is later than this has been killed.
+   */
+  private static final long OVERDUE_MILLIS = 60_000;
 
   /** What ends an outage. The end of a pause never starts a node that has died meanwhile. */
   public enum Ending {
@@ -37,14 +39,12 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
     String time = Long.toString(epochMillis);
     ClusterFolder folder = cluster.folder();
     nodes.forEach(node -> ClusterFolder.writePrivately(file(folder, node), ending + " " + time));
-    List<String> shell =
-        List.of("/bin/sh", "-c", SCRIPT, Launcher.of("mqctl").toString(), folder.name(), time);
-    ProcessBuilder builder =
-        new ProcessBuilder(ChildProcess.inNewSession(shell))
-            .redirectError(Redirect.appendTo(folder.logFile(nodes.getFirst()).toFile()));
-    builder.environment().putAll(cluster.environment());
+    List<String> arguments = List.of("-q", "--cluster", folder.name(), "heal", "--at", time);
     try {
-      builder.start().onExit().join(); // Only then is the timer out of the reach of Ctrl-C.
+      cluster
+          .host()
+          .runner()
+          .detach(arguments, cluster.environment(), folder.logFile(nodes.getFirst()));
     } catch (IOException e) {
       throw ClusterException.failed("the fault will not end by itself: " + e.getMessage() + ".");
     }
@@ -89,9 +89,25 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
         .toList();
   }
 
+  /** Returns true if a timer is going to start or resume a node. */
+  public static boolean isSet(ClusterFolder folder, NodeId node) {
+    return !read(folder, node).isEmpty();
+  }
+
   /** Returns true if a timer is going to start a node. */
   public static boolean willStart(ClusterFolder folder, NodeId node) {
     return read(folder, node).startsWith(Ending.START + " ");
+  }
+
+  /** Returns the time until a timer ends the outage of a node in this way, if there is one. */
+  public static OptionalLong remainingMillis(ClusterFolder folder, NodeId node, Ending ending) {
+    String text = read(folder, node);
+    if (!text.matches(ending + " \\d{1,18}")) {
+      return OptionalLong.empty();
+    }
+    long millis =
+        Long.parseLong(text.substring(text.indexOf(' ') + 1)) - System.currentTimeMillis();
+    return millis < -OVERDUE_MILLIS ? OptionalLong.empty() : OptionalLong.of(Math.max(0, millis));
   }
 
   private static String read(ClusterFolder folder, NodeId node) {

@@ -13,6 +13,7 @@ import io.mq.shared.config.NodeConfig;
 import io.mq.shared.config.NodeConfigReader;
 import io.mq.shared.config.OpenAccess;
 import io.mq.shared.events.EventFile;
+import io.mq.shared.fault.FaultRecord;
 import io.mq.shared.wire.Formats;
 import java.io.IOException;
 import java.net.ProxySelector;
@@ -199,6 +200,7 @@ public final class MqNode implements Callable<Integer> {
             existing,
             joins,
             given.hasMatchedOption(NodeUsage.ALLOW_FAULTS),
+            NodeSecrets.value(environment, FaultRecord.VARIABLE).map(Path::of),
             NodeSecrets.read(environment),
             sqsCredentials(),
             tls,

@@ -68,6 +68,7 @@ final class Node {
    * @param joins if the node has no data, join an existing cluster
    * @param bootstrap how the node comes to count if it has no data
    * @param allowFaults allow fault injection through the admin API
+   * @param faultRecord see {@link io.mq.shared.fault.FaultRecord}
    * @param sqsCredentials {@code ACCESS_KEY:SECRET_KEY} of a key with all rights
    * @param users the file of users
    * @param mayBeOpen see {@link io.mq.shared.config.OpenAccess}
@@ -78,6 +79,7 @@ final class Node {
       boolean mustExist,
       boolean joins,
       boolean allowFaults,
+      Optional<Path> faultRecord,
       NodeSecrets secrets,
       Optional<String> sqsCredentials,
       Optional<TlsSettings> tls,
@@ -159,7 +161,8 @@ final class Node {
     this.memberLinks =
         new MemberLinks(config, data.origin().initial(), introductions.admission, links, book);
     this.connections =
-        new PeerConnections(identity(options), memberLinks, links, tls, faults, loop, log);
+        new PeerConnections(
+            identity(options), memberLinks, links, tls, faults, parts.incoming(loop), log);
     loop.onThreadDeath(this::onThreadDeath);
     loop.start(parts.links(connections.messages()), connections.snapshots(), faults.clock());
     Absence absence = absenceFromSharedPort();
@@ -337,7 +340,9 @@ final class Node {
       NodeFaults faults =
           new NodeFaults(
               options.allowFaults(),
+              config.self(),
               () -> book.others(config.self()),
+              options.faultRecord(),
               text -> {
                 log.accept(text);
                 events.fault(text);
@@ -347,6 +352,7 @@ final class Node {
         Files.createFile(mark.get());
       }
       directory.data().opened().lost().ifPresent(what -> events.storage("under repair: " + what));
+      faults.restore();
       return new Node(options, ports, users, events, book, faults, directory, log, parts);
     } catch (IOException e) {
       closeQuietly(clients);

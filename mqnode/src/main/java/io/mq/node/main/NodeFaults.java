@@ -7,11 +7,18 @@ import io.mq.node.server.fault.FaultyLinks;
 import io.mq.node.storage.disk.Disk;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
+import io.mq.shared.fault.FaultRecord;
+import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultTable;
+import io.mq.shared.fault.RecordedFault;
 import io.mq.shared.fault.Timers.SystemTimers;
 import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -25,15 +32,56 @@ import java.util.stream.Stream;
 final class NodeFaults implements AutoCloseable {
 
   private final boolean allowed;
+  private final NodeId self;
+  private final Optional<Path> record;
   private final SystemTimers timers = new SystemTimers();
   private final Consumer<String> log;
   private final FaultTable table;
   private FaultyDisk disk;
 
-  NodeFaults(boolean allowed, Supplier<SortedSet<NodeId>> peers, Consumer<String> log) {
+  /**
+   * Creates a node's faults, of which there are none yet.
+   *
+   * @param record the {@link FaultRecord} of a cluster that mqctl runs on this machine
+   */
+  NodeFaults(
+      boolean allowed,
+      NodeId self,
+      Supplier<SortedSet<NodeId>> members,
+      Optional<Path> record,
+      Consumer<String> log) {
     this.allowed = allowed;
+    this.self = self;
+    this.record = allowed ? record : Optional.empty();
     this.log = log;
-    this.table = new FaultTable(peers, timers, log);
+    this.table = new FaultTable(() -> peers(members.get()), timers, log);
+    if (record.isEmpty()) {
+      table.limitLeasesTo(FaultSpec.MAX_REMOTE_LEASE_MILLIS);
+    }
+  }
+
+  /** A node that is cut off has not heard of the newest members, which a fault may still name. */
+  private SortedSet<NodeId> peers(SortedSet<NodeId> members) {
+    SortedSet<NodeId> peers = new TreeSet<>(members);
+    try {
+      readRecord().ifPresent(it -> peers.addAll(it.nodes()));
+    } catch (IOException e) {
+      log.accept(e.getMessage());
+    }
+    peers.remove(self);
+    return peers;
+  }
+
+  private Optional<FaultRecord> readRecord() throws IOException {
+    return record.isPresent() ? FaultRecord.read(record.get()) : Optional.empty();
+  }
+
+  /** Puts the node under its recorded faults. Call it before the node has any link. */
+  void restore() throws IOException {
+    List<RecordedFault> all = readRecord().map(FaultRecord::faults).orElse(List.of());
+    table.restore(
+        all.stream().filter(fault -> fault.node().equals(self)).toList(),
+        System.currentTimeMillis());
   }
 
   boolean allowed() {
@@ -75,10 +123,10 @@ final class NodeFaults implements AutoCloseable {
     disk.losePower();
   }
 
-  /** Clears all faults. */
+  /** Frees the disk. The links stay as they are, or a stopping node would cross its partition. */
   @Override
   public void close() {
-    table.clearAll();
+    table.suspendDiskFaults();
     timers.close();
   }
 }

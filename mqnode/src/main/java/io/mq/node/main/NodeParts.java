@@ -3,6 +3,7 @@ package io.mq.node.main;
 import io.mq.node.raft.Rules;
 import io.mq.node.replica.Build;
 import io.mq.node.replica.identity.AdmissionRules;
+import io.mq.node.replica.link.LinkEvents;
 import io.mq.node.replica.link.Links;
 import io.mq.node.server.loop.ReplicaPort;
 import io.mq.node.server.tls.NodeTls;
@@ -58,6 +59,10 @@ class NodeParts {
 
   Links links(Links links) {
     return links;
+  }
+
+  LinkEvents incoming(LinkEvents replica) {
+    return replica;
   }
 
   ReplicaPort replica(ReplicaPort replica) {

@@ -10,7 +10,6 @@ import io.mq.node.server.forward.ForwardedRequests;
 import io.mq.node.server.forward.Forwarder;
 import io.mq.node.server.http.HttpServer;
 import io.mq.node.server.http.Route;
-import io.mq.node.server.loop.NodeLoop;
 import io.mq.node.server.peer.ConnectionLog;
 import io.mq.node.server.peer.PeerEndpoint;
 import io.mq.node.server.peer.PeerIdentity;
@@ -47,7 +46,7 @@ final class PeerConnections implements AdminApi.Links, AutoCloseable {
       PeerLinks links,
       Optional<NodeTls> tls,
       NodeFaults faults,
-      NodeLoop loop,
+      LinkEvents loop,
       ConnectionLog log) {
     this.identity = identity;
     this.links = links;

@@ -261,6 +261,7 @@ final class NodeTest {
                   false,
                   false,
                   false,
+                  Optional.empty(),
                   two.secrets(),
                   two.sqsCredentials(),
                   two.tls(),

@@ -31,6 +31,7 @@ final class NodeUsersTest {
             false,
             false,
             false,
+            Optional.empty(),
             NodeSecrets.read(_ -> null),
             key,
             tls,

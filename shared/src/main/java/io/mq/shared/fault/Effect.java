@@ -239,6 +239,18 @@ public sealed interface Effect {
     return Json.fields((Record) this);
   }
 
+  /**
+   * Returns true if the effect is a state, which goes on when its node restarts. The others act
+   * once, count calls or damage the disk. A node that met them at each start could never recover.
+   */
+  default boolean isLasting() {
+    return switch (this) {
+      case NetworkEffect _, SlowForce _, ClockDrift _ -> true;
+      case FullDisk(long calls) -> calls == 0;
+      case FailForce _, BitFlip _, TornTail _, ClockJump _ -> false;
+    };
+  }
+
   /** Returns true if the effect makes random choices, so that a seed makes a difference. */
   default boolean isRandom() {
     return switch (this) {

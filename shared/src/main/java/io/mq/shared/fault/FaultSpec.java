@@ -28,7 +28,11 @@ public record FaultSpec(
     long leaseMillis) {
 
   public static final long DEFAULT_LEASE_MILLIS = 60_000;
-  public static final long MAX_LEASE_MILLIS = 3_600_000;
+  public static final long MAX_LEASE_MILLIS = 7 * 24 * 3_600_000L;
+
+  /** The limit on nodes that mqctl has not started on this machine, which may be in production. */
+  public static final long MAX_REMOTE_LEASE_MILLIS = 3_600_000;
+
   public static final int MAX_PORT = 65_535;
 
   /**
@@ -74,6 +78,11 @@ public record FaultSpec(
   /** Returns the same fault of the packets from or to this port. */
   public FaultSpec onPort(int number) {
     return new FaultSpec(effect, direction, peers, messages, number, seed, leaseMillis);
+  }
+
+  /** Returns the same fault with another lease. */
+  public FaultSpec lasting(long millis) {
+    return new FaultSpec(effect, direction, peers, messages, port, seed, millis);
   }
 
   /** Returns the same fault with that seed. */

@@ -31,6 +31,7 @@ public final class FaultTable {
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile List<ActiveFault> active = List.of();
   private int lastId;
+  private long maxLeaseMillis = FaultSpec.MAX_LEASE_MILLIS;
 
   /**
    * Creates an empty table.
@@ -42,6 +43,11 @@ public final class FaultTable {
     this.currentPeers = currentPeers;
     this.timers = timers;
     this.log = log;
+  }
+
+  /** Refuses longer leases from now on. */
+  public synchronized void limitLeasesTo(long millis) {
+    maxLeaseMillis = millis;
   }
 
   /** Registers a listener that runs after every change, on the thread that made it. */
@@ -63,23 +69,13 @@ public final class FaultTable {
             "at most " + MAX_FAULTS + " faults can be active at once");
       }
       List<FaultSpec> complete = specs.stream().map(this::complete).toList();
-      long now = timers.nanoTime();
       List<ActiveFault> next = new ArrayList<>(active);
+      long now = timers.nanoTime();
       for (FaultSpec spec : complete) {
         lastId++;
-        long leaseNanos = TimeUnit.MILLISECONDS.toNanos(spec.leaseMillis());
-        ActiveFault fault = new ActiveFault("f" + lastId, spec, now + leaseNanos);
+        ActiveFault fault = begin("f" + lastId, spec, spec.leaseMillis(), now);
         next.add(fault);
         added.add(fault.view(now));
-        log.accept(
-            "fault "
-                + fault.id()
-                + " on: "
-                + spec.describe()
-                + ", for "
-                + spec.leaseMillis()
-                + " ms");
-        timers.after(leaseNanos, this::clearExpired);
       }
       active = List.copyOf(next);
     }
@@ -87,8 +83,38 @@ public final class FaultTable {
     return added;
   }
 
+  /**
+   * Starts the faults that outlive a process again, under their ids and until their ends. Their
+   * peers are not checked, because a node that starts does not know the members yet.
+   *
+   * @param recorded all recorded faults of this node, whose ids are not used again
+   * @param nowMillis by the wall clock
+   */
+  public void restore(List<RecordedFault> recorded, long nowMillis) {
+    synchronized (this) {
+      List<ActiveFault> next = new ArrayList<>(active);
+      for (RecordedFault fault : recorded) {
+        lastId = Math.max(lastId, fault.number());
+        long millis = Math.min(fault.endMillis() - nowMillis, maxLeaseMillis);
+        if (fault.outlivesProcess() && millis > 0) {
+          next.add(begin(fault.id(), seeded(fault.spec()), millis, timers.nanoTime()));
+        }
+      }
+      active = List.copyOf(next);
+    }
+    listeners.forEach(Runnable::run);
+  }
+
+  private ActiveFault begin(String id, FaultSpec spec, long millis, long nowNanos) {
+    long nanos = TimeUnit.MILLISECONDS.toNanos(millis);
+    log.accept("fault " + id + " on: " + spec.describe() + ", for " + millis + " ms");
+    timers.after(nanos, this::clearExpired);
+    return new ActiveFault(id, spec, nowNanos + nanos);
+  }
+
   /** Fills in the peers and the seed, so that the fault can be listed and repeated exactly. */
   private FaultSpec complete(FaultSpec spec) {
+    FaultFields.checkRange("leaseMillis", spec.leaseMillis(), 1, maxLeaseMillis);
     FaultSpec complete = spec;
     SortedSet<NodeId> peers = currentPeers.get();
     if (spec.effect() instanceof NetworkEffect) {
@@ -99,9 +125,13 @@ public final class FaultTable {
       }
       complete = spec.peers().isEmpty() ? complete.between(peers) : complete;
     }
+    return seeded(complete);
+  }
+
+  private static FaultSpec seeded(FaultSpec spec) {
     return spec.seed().isPresent()
-        ? complete
-        : complete.seeded(ThreadLocalRandom.current().nextLong(1L << 31));
+        ? spec
+        : spec.seeded(ThreadLocalRandom.current().nextLong(1L << 31));
   }
 
   /** Returns the active faults, oldest first. */
@@ -119,6 +149,7 @@ public final class FaultTable {
     clearExpired();
     List<FaultView> renewed = new ArrayList<>();
     synchronized (this) {
+      FaultFields.checkRange("leaseMillis", leaseMillis, 1, maxLeaseMillis);
       long now = timers.nanoTime();
       long leaseNanos = TimeUnit.MILLISECONDS.toNanos(leaseMillis);
       for (ActiveFault fault : active) {
@@ -142,6 +173,15 @@ public final class FaultTable {
   /** Clears all faults and returns them. */
   public List<FaultView> clearAll() {
     return clear(fault -> true, _ -> "off: cleared");
+  }
+
+  /** Drops the faults of the disk without a word, because they may go on after a restart. */
+  public void suspendDiskFaults() {
+    synchronized (this) {
+      active =
+          active.stream().filter(it -> !(it.spec().effect() instanceof Effect.DiskEffect)).toList();
+    }
+    listeners.forEach(Runnable::run);
   }
 
   /** Returns true if there is no active fault. */

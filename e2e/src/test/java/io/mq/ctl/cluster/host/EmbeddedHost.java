@@ -1,5 +1,8 @@
 package io.mq.ctl.cluster.host;
 
+import io.mq.ctl.cli.CommandTree;
+import io.mq.ctl.cli.base.Context;
+import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -7,6 +10,10 @@ import io.mq.ctl.os.process.Signal;
 import io.mq.ctl.support.Progress;
 import io.mq.node.main.EmbeddedNode;
 import io.mq.shared.id.NodeId;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -20,8 +27,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * from {@link #install}. All other nodes are processes, as usual.
  *
  * <p>If the election timeout of such a node is {@code 10m}, it votes only in elections that a
- * command has asked for. It has no pid, so an mqctl in another process takes it for down; that
- * includes the timer of {@code --for}. It cannot lose its power, and ignores the options of a JVM.
+ * command has asked for. It has no pid, so an mqctl in another process takes it for down. It cannot
+ * lose its power, and ignores the options of a JVM.
  */
 public final class EmbeddedHost implements Host, NodeRunner {
 
@@ -60,7 +67,8 @@ public final class EmbeddedHost implements Host, NodeRunner {
     }
   }
 
-  private static Optional<EmbeddedNode> find(NodeRecord node) {
+  /** Returns the latest life of a node, unless it runs as a process. */
+  public static Optional<EmbeddedNode> find(NodeRecord node) {
     return node.process().isPresent()
         ? Optional.empty()
         : Optional.ofNullable(NODES.get(new Address(node))).map(Started::node);
@@ -87,6 +95,30 @@ public final class EmbeddedHost implements Host, NodeRunner {
             state.timing(node).filter(it -> it.electionMinMillis() >= NEVER_MILLIS).isPresent());
     NODES.put(new Address(node), new Started(folder, started));
     return node.with(Optional.empty());
+  }
+
+  @Override
+  public void requireStartable(List<NodeRecord> nodes) {
+    PROCESSES.requireStartable(nodes);
+  }
+
+  @Override
+  public void detach(List<String> arguments, Map<String, String> environment, Path log)
+      throws IOException {
+    if (!environment.containsKey(VARIABLE)) {
+      PROCESSES.detach(arguments, environment, log);
+      return;
+    }
+    Thread.ofPlatform()
+        .daemon()
+        .name("detached-mqctl")
+        .start(() -> {
+          PrintWriter out = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+          try (Context context =
+              new Context(environment, InputStream.nullInputStream(), out, out, Terminals.NONE)) {
+            var _ = new CommandTree(context).run(arguments);
+          }
+        });
   }
 
   @Override

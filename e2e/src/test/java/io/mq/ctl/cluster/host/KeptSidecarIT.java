@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.Clusters;
+import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterFileReader;
 import io.mq.ctl.cluster.fault.Faults;
@@ -109,9 +110,10 @@ class KeptSidecarIT {
 
     assertEquals(sidecar, sidecarOf(second));
     assertEquals(List.of("new"), second.log(N1).tail(0, 1));
-    try (Faults faults = new Faults(second.state())) {
+    try (AdminClient admin = new AdminClient(second.state())) {
       Faults.Outcome listed =
-          waitFor("the faults of both nodes").until(faults::list, it -> it.succeeded().size() == 2);
+          waitFor("the faults of both nodes")
+              .until(() -> Faults.list(second.state(), admin), it -> it.succeeded().size() == 2);
       assertEquals(0, listed.count());
     }
     String log = Files.readString(second.folder().sidecarLogFile());

@@ -30,10 +30,10 @@ public final class FailureCause {
     if (Thread.currentThread().isInterrupted()) {
       return Optional.empty();
     }
-    try (AdminClient admin = new AdminClient(state).forPolling();
-        Faults faults = new Faults(state)) {
+    try (AdminClient admin = new AdminClient(state).forPolling()) {
       ClusterHealth health = ClusterHealth.of(state, admin);
-      return Optional.of(Diagnosis.brief(health, faults.list().succeeded(), Vocabulary.of(state)));
+      return Optional.of(
+          Diagnosis.brief(health, Faults.list(state, admin).succeeded(), Vocabulary.of(state)));
     } catch (ClusterException e) {
       return Optional.empty(); // This must not replace the error and the exit code of the command.
     }

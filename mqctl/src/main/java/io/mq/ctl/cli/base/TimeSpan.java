@@ -24,7 +24,7 @@ public record TimeSpan(String text, long millis) {
   /** Returns this time, or rejects it if no fault can last so long. */
   public TimeSpan ofFault() {
     if (millis < 1 || millis > FaultSpec.MAX_LEASE_MILLIS) {
-      throw ClusterException.usage("--for must be 1ms to 60m; got " + text + ".");
+      throw ClusterException.usage("--for must be 1ms to 168h; got " + text + ".");
     }
     return this;
   }

@@ -4,8 +4,11 @@ import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.OutageTimer;
 import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.support.ClusterException;
+import io.mq.shared.fault.RecordedFault;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** {@code mqctl cluster down}. */
 @Command(
     name = "down",
-    description = "Stop all nodes but keep their data",
+    description = "Stop all nodes and end all faults, but keep the data",
     footer = {
       "  mqctl cluster down",
       "  mqctl cluster down demo --purge",
@@ -79,14 +82,32 @@ final class ClusterDownCommand extends BaseCommand implements Destructive {
                   : ", including its files in " + String.join(", ", elsewhere))
               + "?");
     }
+    boolean hadFaults = hasFaults(cluster);
     List<NodeId> stopped = cluster.down(purge, STOP_MILLIS, briefProgress());
     note(
         (stopped.isEmpty() ? "No node of " + name + " was running" : "Stopped " + names(stopped))
             + (purge ? "; removed cluster " + name + "." : "."));
+    if (hadFaults && !purge) {
+      note("Ended all faults; the next cluster up starts without any.");
+    }
     if (purge) {
       forgetMissingCluster();
     }
     return ExitCode.OK;
+  }
+
+  /** Asks no node, because some may hang. */
+  private static boolean hasFaults(Cluster cluster) {
+    boolean hasTimer =
+        cluster.state().nodeIds().stream()
+            .anyMatch(node -> OutageTimer.isSet(cluster.folder(), node));
+    try {
+      return hasTimer
+          || new FaultFile(cluster.folder())
+              .read().stream().anyMatch(fault -> fault.status() != RecordedFault.Status.CLEARED);
+    } catch (ClusterException e) {
+      return true; // This command is the way to get rid of a damaged record.
+    }
   }
 
   /** Needs a name, because the same command would otherwise mean the next cluster when repeated. */

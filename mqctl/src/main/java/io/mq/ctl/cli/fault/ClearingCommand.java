@@ -64,7 +64,8 @@ abstract class ClearingCommand extends BaseCommand {
 
   /** Says it even with {@code --quiet} if one of the nodes was not reached. */
   private void remind(List<NodeId> nodes, String what, Faults.Outcome result) {
-    if (nodes.stream().anyMatch(result.failed()::containsKey)) {
+    if (nodes.stream()
+        .anyMatch(it -> result.failed().containsKey(it) || result.deferred().contains(it))) {
       warn(are(nodes, what));
     } else if (!nodes.isEmpty()) {
       note(are(nodes, what));

@@ -2,12 +2,13 @@ package io.mq.ctl.cli.fault;
 
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.fault.FaultList;
 import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Faults;
-import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,20 +52,23 @@ final class FaultClearCommand extends ClearingCommand {
 
   private ExitCode clearById(Cluster cluster, List<NodeId> selected) {
     try (Faults faults = new Faults(cluster)) {
-      Faults.Outcome listed = faults.list(selected);
-      Map<NodeId, List<FaultView>> chosen = new TreeMap<>(listed.succeeded());
-      chosen.replaceAll((_, all) -> all.stream().filter(it -> ids.contains(it.id())).toList());
-      chosen.values().removeIf(List::isEmpty);
-      Map<NodeId, String> failed = new TreeMap<>(listed.failed());
-      if (!listed.succeeded().isEmpty()) {
-        // Their faults ended with them.
-        inState(cluster, selected, RunState.DOWN).forEach(failed::remove);
+      FaultList listed = FaultList.of(cluster);
+      Map<NodeId, List<FaultView>> chosen = new TreeMap<>();
+      for (FaultList.Part part : listed.parts()) {
+        if (selected.contains(part.node()) && ids.contains(part.fault().id())) {
+          chosen.computeIfAbsent(part.node(), _ -> new ArrayList<>()).add(part.fault());
+        }
+      }
+      Map<NodeId, String> failed = new TreeMap<>(listed.unreachable());
+      failed.keySet().retainAll(selected);
+      if (listed.isOfStoppedCluster()) {
+        selected.forEach(node -> failed.put(node, "it is down"));
       }
       if (failed.isEmpty()) {
         ids.forEach(id -> requireKnown(id, chosen));
-        Faults.Outcome cleared = faults.clear(chosen);
-        cleared.succeeded().forEach((node, all) -> all.forEach(it -> noteCleared(node, it)));
-        failed.putAll(cleared.failed());
+        failed.putAll(faults.clear(chosen).failed());
+        chosen.keySet().removeAll(failed.keySet());
+        chosen.forEach((node, all) -> all.forEach(it -> noteCleared(node, it)));
       }
       failed.forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
       return failed.isEmpty() ? ExitCode.OK : ExitCode.UNREACHABLE;

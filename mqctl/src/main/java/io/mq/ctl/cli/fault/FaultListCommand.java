@@ -3,16 +3,18 @@ package io.mq.ctl.cli.fault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
+import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.config.Durations;
+import io.mq.ctl.cluster.explain.Vocabulary;
+import io.mq.ctl.cluster.fault.FaultList;
+import io.mq.ctl.cluster.fault.FaultList.State;
 import io.mq.ctl.cluster.fault.FaultSummary;
-import io.mq.ctl.cluster.fault.Faults;
-import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.fault.PacketCount;
 import io.mq.shared.id.NodeId;
 import java.util.List;
-import java.util.function.BiConsumer;
+import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,8 +22,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     description = {
-      "List active faults, as reported by the nodes",
+      "List faults, and nodes that are paused or down",
       "",
+      "A fault is active if its node enforces it, waiting while its node is paused or",
+      "down, and lapsed if its node has lost it, as a pod does when it restarts.",
       "A partition or a blocked link is one row. -v and -o list the part of each node.",
       "mqctl fault clear NODE --id ID clears one fault."
     },
@@ -33,51 +37,78 @@ final class FaultListCommand extends BaseCommand {
 
   @Override
   protected ExitCode run() {
+    Cluster cluster = cluster();
+    FaultList list = FaultList.of(cluster);
+    boolean isStopped = list.isOfStoppedCluster();
+    if (byLink) {
+      printer().rows(links(list));
+    } else if (isTable() && !isVerbose()) {
+      printer().rows(summary(isStopped ? List.of() : list.rows(), Vocabulary.of(cluster.state())));
+    } else {
+      printer().rows(parts(list, isStopped ? List.of() : list.absences()));
+    }
+    list.unreachable().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
+    if (isStopped) {
+      warn(
+          "no node of cluster " + cluster.folder().name() + " runs; mqctl cluster up starts them.");
+    }
+    return list.answered().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
+  }
+
+  private static Table summary(List<FaultList.Row> rows, Vocabulary words) {
+    Table table = new Table("fault", "ends_in", "affected");
+    for (FaultList.Row row : rows) {
+      table.add(
+          words.renamer().in(row.text()),
+          row.remainingMillis().isEmpty()
+              ? null
+              : Durations.readable(row.remainingMillis().getAsLong()),
+          row.evidence().map(FaultEvidence::describe).orElse(null));
+    }
+    if (rows.stream().anyMatch(row -> row.state() != State.ACTIVE)) {
+      table = table.with("state", rows.stream().map(row -> row.state().toString()).toList());
+    }
+    return rows.stream().allMatch(row -> row.id().isEmpty())
+        ? table
+        : table.with("id", rows.stream().map(row -> row.id().orElse(null)).toList());
+  }
+
+  private Table parts(FaultList list, List<FaultList.Absence> absences) {
     String duration = isTable() ? "for_ms" : "lease_ms";
     Table table =
-        byLink
-            ? new Table(
-                "node", "id", "effect", "from", "to", "seen", "affected", "overflowed", "missed")
-            : new Table("node", "id", "effect", "fault", duration, "remaining_ms", "evidence");
-    BiConsumer<NodeId, FaultView> add =
-        byLink
-            ? (node, view) -> addLinks(table, node, view)
-            : (node, view) -> add(table, node, view);
-    ClusterState state = cluster().currentState();
-    Faults.Outcome result = Faults.list(state);
-    result.succeeded().forEach((node, views) -> views.forEach(view -> add.accept(node, view)));
-    if (isTable() && !byLink && !isVerbose()) {
-      printer().rows(summary(result, state));
-    } else {
-      printer().rows(byLink ? table : table.optional(duration, "effect"));
-    }
-    result.failed().forEach((node, why) -> warn("cannot reach " + node + ": " + why + "."));
-    return result.succeeded().isEmpty() ? ExitCode.UNREACHABLE : ExitCode.OK;
-  }
-
-  private static Table summary(Faults.Outcome listed, ClusterState state) {
-    Table table = new Table("fault", "ends_in", "affected");
-    List<FaultSummary> faults = FaultSummary.of(listed.succeeded(), state.nodeIds());
-    for (FaultSummary fault : faults) {
+        new Table("node", "id", "effect", "fault", duration, "remaining_ms", "evidence", "state");
+    for (FaultList.Part part : list.parts()) {
+      FaultView fault = part.fault();
       table.add(
-          fault.text(),
-          Durations.readable(fault.remainingMillis()),
-          fault.evidence().map(FaultEvidence::describe).orElse(null));
+          part.node().toString(),
+          fault.id(),
+          fault.spec().effect().type().toString(),
+          isTable() ? FaultSummary.withUnits(fault.spec().describe()) : fault.spec().describe(),
+          fault.spec().leaseMillis(),
+          fault.remainingMillis(),
+          fault.evidence().map(FaultEvidence::describe).orElse(null),
+          part.state().toString());
     }
-    return faults.stream().allMatch(fault -> fault.id().isEmpty())
-        ? table
-        : table.with("id", faults.stream().map(fault -> fault.id().orElse(null)).toList());
+    for (FaultList.Absence absence : absences) {
+      OptionalLong remaining = absence.remainingMillis();
+      table.add(
+          absence.node().toString(),
+          null,
+          absence.word(),
+          absence.word(),
+          null,
+          remaining.isPresent() ? remaining.getAsLong() : null,
+          null,
+          State.ACTIVE.toString());
+    }
+    return table.optional(duration, "effect");
   }
 
-  private void add(Table table, NodeId node, FaultView fault) {
-    table.add(
-        node.toString(),
-        fault.id(),
-        fault.spec().effect().type().toString(),
-        isTable() ? FaultSummary.withUnits(fault.spec().describe()) : fault.spec().describe(),
-        fault.spec().leaseMillis(),
-        fault.remainingMillis(),
-        fault.evidence().map(FaultEvidence::describe).orElse(null));
+  private static Table links(FaultList list) {
+    Table table =
+        new Table("node", "id", "effect", "from", "to", "seen", "affected", "overflowed", "missed");
+    list.parts().forEach(part -> addLinks(table, part.node(), part.fault()));
+    return table;
   }
 
   private static void addLinks(Table table, NodeId node, FaultView fault) {

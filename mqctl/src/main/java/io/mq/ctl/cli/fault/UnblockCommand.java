@@ -37,7 +37,7 @@ public final class UnblockCommand extends BaseCommand {
     }
     List<NodeId> failed = new ArrayList<>(result.failed().keySet());
     if (!result.succeeded().isEmpty()) {
-      failed.removeAll(inState(cluster, failed, RunState.DOWN)); // Their faults ended with them.
+      failed.removeAll(inState(cluster, failed, RunState.DOWN)); // Pods start without faults.
     }
     for (NodeId node : failed) {
       warn(

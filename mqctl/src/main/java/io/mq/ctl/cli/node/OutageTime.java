@@ -19,7 +19,7 @@ final class OutageTime {
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      description = "Bring the nodes back after this time (default: never, maximum: 60m)")
+      description = "Bring the nodes back after this time (default: never, maximum: 168h)")
   TimeSpan time;
 
   /**

@@ -7,19 +7,15 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.explain.Vocabulary;
-import io.mq.ctl.cluster.fault.FaultSummary;
-import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.fault.FaultList;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.MemberStatus;
 import io.mq.ctl.cluster.state.NodeRecord;
-import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -41,11 +37,10 @@ public final class ExplainCommand extends BaseCommand {
     Cluster cluster = cluster();
     ClusterHealth health = cluster.health();
     ClusterState state = cluster.state();
-    Map<NodeId, List<FaultView>> active = Faults.active(cluster, health);
+    FaultList faults = FaultList.of(cluster, health, cluster.admin());
     Vocabulary words = Vocabulary.of(state);
     Diagnosis diagnosis =
-        Diagnosis.of(health, active, words, wiped(cluster, health))
-            .with(FaultSummary.of(active, state.nodeIds()), words);
+        Diagnosis.of(health, faults.enforced(), words, wiped(cluster, health)).with(faults, words);
     if (isTable()) {
       out().println(style().sentence(advising(diagnosis.verdict()), 0));
       diagnosis

@@ -14,11 +14,12 @@ import io.mq.ctl.cluster.config.OtherProgram;
 import io.mq.ctl.cluster.config.Tls;
 import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Vocabulary;
-import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.fault.FaultList;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Inside;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.cluster.state.ProgramState;
 import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.shared.id.NodeId;
@@ -59,6 +60,9 @@ public final class StatusCommand extends BaseCommand {
     }
     printer().rows(table(cluster, health, isTable()));
     saved.program().ifPresent(this::noteSidecar);
+    if (mayHaveSurprises(cluster, health)) {
+      Vocabulary.of(saved).renamer().in(faults(cluster, health).surprises()).forEach(this::note);
+    }
     health.pendingUpgrade().ifPresent(this::note);
     health.nodes().forEach(node -> node.diskFindings().forEach(this::note));
     FoundingFindings.of(health).forEach(this::note);
@@ -74,12 +78,22 @@ public final class StatusCommand extends BaseCommand {
     return health.leader().get().hasDiverged() ? ExitCode.UNREACHABLE : ExitCode.OK;
   }
 
+  private static FaultList faults(Cluster cluster, ClusterHealth health) {
+    return FaultList.of(cluster, health, cluster.admin());
+  }
+
+  /** Spares a healthy cluster the requests for its faults. */
+  private static boolean mayHaveSurprises(Cluster cluster, ClusterHealth health) {
+    return health.nodes().stream().anyMatch(node -> !node.answers())
+        || !new FaultFile(cluster.folder()).read().isEmpty();
+  }
+
   /** Returns true if there is no leader, but a majority runs that no fault keeps apart. */
   private static boolean expectsLeader(Cluster cluster, ClusterHealth health) {
     return health.leader().isEmpty()
         && !health.awaitsInit()
         && Vocabulary.of(cluster.state()).hasElections(health)
-        && new Connections(health.nodes(), Faults.active(cluster, health))
+        && new Connections(health.nodes(), faults(cluster, health).enforced())
             .allowMajorityOf(health.nodes().size());
   }
 

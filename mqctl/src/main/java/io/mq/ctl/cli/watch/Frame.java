@@ -52,6 +52,7 @@ final class Frame {
   private static final int RATES_WIDTH = 31;
 
   private static final int MIN_EVENTS = 3;
+  private static final int MAX_FAULTS = 3;
 
   private final Snapshot snapshot;
   private final Vocabulary words;
@@ -102,6 +103,7 @@ final class Frame {
     top.add(headline());
     top.add(AttributedString.EMPTY);
     top.addAll(nodes());
+    top.addAll(faults());
     if (words.hasQueues()) {
       top.add(AttributedString.EMPTY);
       top.add(traffic());
@@ -131,6 +133,16 @@ final class Frame {
         new ArrayList<>(top.subList(0, Math.clamp(height - bottom.size(), 0, top.size())));
     lines.addAll(bottom);
     return lines;
+  }
+
+  private List<AttributedString> faults() {
+    List<String> lines = new ArrayList<>(words.renamer().in(snapshot.faults()));
+    if (lines.size() > MAX_FAULTS) {
+      int more = lines.size() - MAX_FAULTS + 1;
+      lines.subList(MAX_FAULTS - 1, lines.size()).clear();
+      lines.add(more + " more; see mqctl fault list");
+    }
+    return lines.stream().map(line -> new AttributedString("! " + printable(line), RED)).toList();
   }
 
   private AttributedString headline() {

@@ -8,7 +8,7 @@ import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Digest;
 import io.mq.ctl.cluster.explain.Vocabulary;
-import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.fault.FaultList;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.FaultView;
@@ -44,10 +44,13 @@ public final class Probe implements AutoCloseable {
 
   /** What the nodes have answered. */
   public record Observation(
-      Vocabulary words,
-      ClusterHealth health,
-      Map<NodeId, List<FaultView>> faults,
-      Traffic traffic) {}
+      Vocabulary words, ClusterHealth health, FaultList list, Traffic traffic) {
+
+    /** Returns the faults that the nodes enforce. */
+    public Map<NodeId, List<FaultView>> faults() {
+      return list.enforced();
+    }
+  }
 
   private final String name;
   private final Cluster cluster;
@@ -122,10 +125,7 @@ public final class Probe implements AutoCloseable {
 
   private void poll() {
     ClusterHealth health = cluster.pollHealth();
-    Map<NodeId, List<FaultView>> faults;
-    try (Faults asked = new Faults(cluster.state())) {
-      faults = asked.list().succeeded();
-    }
+    FaultList faults = FaultList.of(cluster, health, cluster.admin().forPolling());
     meter.measure(health, System.nanoTime());
     Observation latest =
         new Observation(Vocabulary.of(cluster.state()), health, faults, meter.traffic());
@@ -145,11 +145,20 @@ public final class Probe implements AutoCloseable {
             clock,
             last.health(),
             new Connections(last.health().nodes(), last.faults()),
+            last.list().rows().stream()
+                .filter(Probe::addsToTable)
+                .map(FaultList.Row::line)
+                .toList(),
             last.traffic(),
             events(),
             scrolledBack,
             selected,
             message));
+  }
+
+  /** The table of nodes shows those that are paused or down for good. */
+  private static boolean addsToTable(FaultList.Row row) {
+    return row.remainingMillis().isPresent();
   }
 
   /** Returns the nodes; empty once the cluster is removed. */

@@ -11,6 +11,7 @@ import java.util.Optional;
 /**
  * The content of a frame.
  *
+ * @param faults a line for each, as in the list of faults
  * @param events oldest first
  * @param scrolledBack how many of the newest events are hidden
  * @param selected the node to which keys apply; empty if there are no keys
@@ -22,6 +23,7 @@ record Snapshot(
     String clock,
     ClusterHealth health,
     Connections connections,
+    List<String> faults,
     Traffic traffic,
     List<NodeEvent> events,
     int scrolledBack,

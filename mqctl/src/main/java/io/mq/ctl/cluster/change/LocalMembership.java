@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.MissedFaults;
 import io.mq.ctl.cluster.NewCluster;
 import io.mq.ctl.cluster.NodeProcesses;
 import io.mq.ctl.cluster.OlderNodes;
@@ -61,6 +62,7 @@ final class LocalMembership extends NodeByNodeMembership {
     cluster.folder().moveDataAside(cluster.state(), node, progress);
     cluster.deleteData(List.of(node), progress);
     NodeId replacement = planReplacement(record);
+    MissedFaults.afterRemoval(cluster);
     resume();
     return replacement;
   }

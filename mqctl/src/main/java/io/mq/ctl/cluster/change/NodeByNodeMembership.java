@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.MissedFaults;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.change.Membership.Scaled;
@@ -85,6 +86,7 @@ abstract class NodeByNodeMembership implements MemberChanges {
     change().removeMembers(nodes);
     discard(nodes);
     cluster.folder().write(cluster.state().without(nodes));
+    MissedFaults.afterRemoval(cluster);
   }
 
   @Override

@@ -75,7 +75,6 @@ public final class Durations {
   /** Returns a duration for people, rounded up to whole seconds, such as {@code 9m57s}. */
   public static String readable(long millis) {
     long seconds = Math.ceilDiv(millis, 1_000L);
-    String minutes = seconds < 60 ? "" : seconds / 60 + "m";
-    return minutes + (seconds >= 60 && seconds % 60 == 0 ? "" : seconds % 60 + "s");
+    return seconds == 0 ? "0s" : exact(seconds * 1_000);
   }
 }

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.doctor;
 
 import io.mq.ctl.cluster.StateHome;
+import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
@@ -249,7 +250,10 @@ final class ClusterChecks {
 
   private static void addFaults(ClusterState cluster, List<CheckResult> failures) {
     String name = cluster.name();
-    Faults.Outcome listed = Faults.list(cluster);
+    Faults.Outcome listed;
+    try (AdminClient admin = new AdminClient(cluster)) {
+      listed = Faults.list(cluster, admin);
+    }
     listed
         .succeeded()
         .forEach((node, faults) -> faults.forEach(each -> failures.add(active(name, node, each))));

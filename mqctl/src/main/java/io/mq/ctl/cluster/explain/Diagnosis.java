@@ -3,8 +3,7 @@ package io.mq.ctl.cluster.explain;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.FoundingFindings;
 import io.mq.ctl.cluster.admin.NodeHealth;
-import io.mq.ctl.cluster.config.Durations;
-import io.mq.ctl.cluster.fault.FaultSummary;
+import io.mq.ctl.cluster.fault.FaultList;
 import io.mq.ctl.cluster.fault.Partition;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.FaultView;
@@ -72,15 +71,10 @@ public record Diagnosis(boolean serves, String verdict, List<String> reasons) {
         health.leader().isPresent(), reasoning.describe(false).verdict, reasoning.facts());
   }
 
-  /** Returns the same diagnosis with a reason for each active fault. */
-  public Diagnosis with(List<FaultSummary> faults, Vocabulary words) {
+  /** Returns the same diagnosis with a reason for each fault. */
+  public Diagnosis with(FaultList faults, Vocabulary words) {
     List<String> all = new ArrayList<>(reasons);
-    for (FaultSummary fault : faults) {
-      all.add(
-          "The fault \"%s\" ends in %s; mqctl heal clears it."
-              .formatted(
-                  words.renamer().in(fault.text()), Durations.readable(fault.remainingMillis())));
-    }
+    all.addAll(words.renamer().in(faults.sentences()));
     return new Diagnosis(serves, verdict, all);
   }
 

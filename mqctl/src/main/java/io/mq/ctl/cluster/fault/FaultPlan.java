@@ -17,6 +17,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** The faults that each node injects into itself. */
 public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
@@ -117,6 +118,22 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
         0,
         options.seed(),
         options.leaseMillis());
+  }
+
+  /** Returns the longest lease. */
+  long longestMillis() {
+    return specs.values().stream()
+        .flatMap(List::stream)
+        .mapToLong(FaultSpec::leaseMillis)
+        .max()
+        .orElse(0);
+  }
+
+  /** Returns the nodes all of whose effects pass a test. */
+  List<NodeId> nodesWithOnly(Predicate<Effect> test) {
+    return specs.keySet().stream()
+        .filter(node -> specs.get(node).stream().map(FaultSpec::effect).allMatch(test))
+        .toList();
   }
 
   /** Returns the same plan for the packets from or to one port; for all traffic if that is 0. */

@@ -54,7 +54,8 @@ public record FaultSummary(
     static Cut of(NodeId node, FaultView fault, Collection<NodeId> all) {
       FaultSpec spec = fault.spec();
       SortedSet<NodeId> peers = new TreeSet<>(spec.peers().isEmpty() ? all : spec.peers());
-      peers.remove(node);
+      peers.removeIf(
+          peer -> peer.equals(node) || !(all.contains(peer) || peer.equals(NodeId.CLIENT)));
       return new Cut(
           node,
           fault,
@@ -117,6 +118,11 @@ public record FaultSummary(
     }
     summaries.addAll(others);
     return summaries;
+  }
+
+  /** Returns the links on which a fault lets nothing pass. */
+  static Set<Link> cutLinks(NodeId node, FaultView fault, List<NodeId> all) {
+    return fault.spec().cutsAllTraffic() ? Cut.of(node, fault, all).links : Set.of();
   }
 
   /** Says "all" for a long list of all peers, which would not fit on a line. */

@@ -1,14 +1,18 @@
 package io.mq.ctl.cluster.fault;
 
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.MissedFaults;
 import io.mq.ctl.cluster.admin.AdminClient;
-import io.mq.ctl.cluster.admin.ClusterHealth;
-import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
+import io.mq.ctl.cluster.host.Host.RunState;
+import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.cluster.state.NodeRecord;
+import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.fault.Direction;
@@ -16,6 +20,7 @@ import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.FaultJson.Renewal;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
+import io.mq.shared.fault.RecordedFault;
 import io.mq.shared.id.NodeId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,39 +29,50 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
-/** Injects, lists and clears the faults of a cluster. */
+/**
+ * Injects and clears the faults of a cluster, on its nodes and in its {@link FaultFile}.
+ *
+ * <p>A fault is recorded after its node has confirmed it, and marked as cleared before its node is
+ * asked to clear it. So a fault that is on record but missing on its node has lapsed.
+ */
 public final class Faults implements AutoCloseable {
 
   private final Supplier<ClusterState> cluster;
+  private final FaultFile file;
   private final AdminClient admin;
   private final Optional<Actions> actions;
 
-  /** Uses a cluster whose nodes do not change, and gives a node only a moment for its list. */
-  public Faults(ClusterState cluster) {
-    this(() -> cluster);
-  }
-
-  /** Does the same for a cluster whose nodes may change between calls. */
-  public Faults(Supplier<ClusterState> cluster) {
-    this(cluster, Optional.empty(), new AdminClient(cluster.get()).forPolling());
-  }
-
   /** Waits for slow nodes, and records each change of the faults in the cluster's timeline. */
   public Faults(Cluster cluster) {
-    this(cluster::state, Optional.of(cluster.actions()), new AdminClient(cluster.state()));
+    this(
+        cluster.folder(),
+        cluster::state,
+        Optional.of(cluster.actions()),
+        new AdminClient(cluster.state()));
   }
 
-  private Faults(Supplier<ClusterState> cluster, Optional<Actions> actions, AdminClient admin) {
+  /** Gives a node only a moment to answer, and leaves the timeline to the caller. */
+  public Faults(ClusterFolder folder, Supplier<ClusterState> cluster) {
+    this(folder, cluster, Optional.empty(), new AdminClient(cluster.get()).forPolling());
+  }
+
+  private Faults(
+      ClusterFolder folder,
+      Supplier<ClusterState> cluster,
+      Optional<Actions> actions,
+      AdminClient admin) {
     this.cluster = cluster;
+    this.file = new FaultFile(folder);
     this.actions = actions;
     this.admin = admin;
   }
@@ -67,24 +83,113 @@ public final class Faults implements AutoCloseable {
    * @param succeeded the faults that each node returned
    * @param failed the reason of each failure
    * @param refused the failed nodes that answered
+   * @param deferred those that succeeded only in the record, because they are paused or down
    */
   public record Outcome(
-      Map<NodeId, List<FaultView>> succeeded, Map<NodeId, String> failed, Set<NodeId> refused) {
+      Map<NodeId, List<FaultView>> succeeded,
+      Map<NodeId, String> failed,
+      Set<NodeId> refused,
+      Set<NodeId> deferred) {
 
     /** Returns the number of faults that all nodes returned. */
     public int count() {
       return succeeded.values().stream().mapToInt(List::size).sum();
     }
+
+    private void defer(NodeId node, List<RecordedFault> faults) {
+      long now = System.currentTimeMillis();
+      succeeded.put(node, faults.stream().filter(of(node)).map(fault -> fault.view(now)).toList());
+      deferred.add(node);
+    }
+  }
+
+  private static Predicate<RecordedFault> of(NodeId node) {
+    return fault -> fault.node().equals(node);
+  }
+
+  /** Returns the mqnodes of this machine that cannot be asked now, but will follow the record. */
+  static Set<NodeId> absent(ClusterState state, Map<NodeId, RunState> states) {
+    boolean isLocal = Host.of(state).can(Ability.LOCAL_FILES);
+    return state.nodes().stream()
+        .filter(node -> isLocal && node.servesAdminApi())
+        .map(NodeRecord::id)
+        .filter(node -> states.get(node) == RunState.PAUSED || states.get(node) == RunState.DOWN)
+        .collect(Collectors.toSet());
+  }
+
+  /** Asks no other host, which would take long, because only local nodes can be {@link #absent}. */
+  private static Map<NodeId, RunState> localStates(ClusterState state) {
+    Host host = Host.of(state);
+    return host.can(Ability.LOCAL_FILES)
+        ? host.states(state.nodes().stream().filter(NodeRecord::servesAdminApi).toList())
+        : Map.of();
+  }
+
+  private static boolean isStopped(Map<NodeId, RunState> states) {
+    return states.values().stream().allMatch(state -> state == RunState.DOWN);
+  }
+
+  /** Returns the number of an injection, by which its faults are renewed and cleared. */
+  public static long newInjection() {
+    return ThreadLocalRandom.current().nextLong(1L << 53);
   }
 
   /** Injects faults into all nodes at the same time. */
   public Outcome apply(FaultPlan plan) {
+    return apply(plan, newInjection());
+  }
+
+  /**
+   * Does the same under a number. A node that is paused or down gets its faults when it runs again,
+   * unless the whole cluster is down.
+   */
+  public Outcome apply(FaultPlan plan, long injection) {
+    ClusterState state = cluster.get();
+    boolean isLocal = Host.of(state).can(Ability.LOCAL_FILES);
+    if (!isLocal && plan.longestMillis() > FaultSpec.MAX_REMOTE_LEASE_MILLIS) {
+      throw ClusterException.usage(
+          "--for must be at most 60m on a cluster that does not run on this machine; got %s."
+              .formatted(Durations.exact(plan.longestMillis())));
+    }
+    Map<NodeId, RunState> states = localStates(state);
+    Set<NodeId> waiting = new TreeSet<>(isStopped(states) ? Set.of() : absent(state, states));
+    waiting.retainAll(plan.nodesWithOnly(Effect::isLasting));
     actions.ifPresent(log -> describe(plan).forEach(log::record));
-    return noting(
-        "has not confirmed the fault",
+    var _ = file.add(List.of()); // It tells a node that is cut off of the newest members.
+    long begin = System.currentTimeMillis();
+    Outcome outcome =
         onAll(
-            nodes(plan.specs().keySet()),
-            node -> admin.addFaults(node, plan.specs().get(node.id()))));
+            nodesExcept(plan.specs().keySet(), waiting),
+            node -> admin.addFaults(node, plan.specs().get(node.id())));
+    List<RecordedFault> faults = new ArrayList<>();
+    outcome
+        .succeeded()
+        .forEach((node, own) ->
+            own.forEach(it -> faults.add(asked(node, it.id(), it.spec(), begin, injection))));
+    if (outcome.succeeded().isEmpty() && !outcome.failed().isEmpty()) {
+      waiting.clear(); // The command fails, and must leave nothing behind.
+    }
+    for (NodeId node : waiting) {
+      for (FaultSpec spec : plan.specs().get(node)) {
+        faults.add(asked(node, FaultFile.NO_ID, withPeers(spec, node, state), begin, injection));
+      }
+    }
+    List<RecordedFault> recorded = file.add(faults);
+    waiting.forEach(node -> outcome.defer(node, recorded));
+    return noting("has not confirmed the fault", outcome);
+  }
+
+  private static RecordedFault asked(
+      NodeId node, String id, FaultSpec spec, long beginMillis, long injection) {
+    return new RecordedFault(
+        node, id, spec, beginMillis + spec.leaseMillis(), injection, RecordedFault.Status.ASKED);
+  }
+
+  /** Names all other nodes if a fault of links names none, as a node would. */
+  private static FaultSpec withPeers(FaultSpec spec, NodeId node, ClusterState state) {
+    return spec.effect() instanceof Effect.NetworkEffect && spec.peers().isEmpty()
+        ? spec.between(state.nodeIds().stream().filter(peer -> !peer.equals(node)).toList())
+        : spec;
   }
 
   private List<String> describe(FaultPlan plan) {
@@ -106,7 +211,7 @@ public final class Faults implements AutoCloseable {
     actions.ifPresent(log -> log.record(action));
   }
 
-  /** Records the nodes that have failed, except for those that are down and so have no faults. */
+  /** Records the nodes that have failed, except for those that are down. */
   private Outcome noting(String failure, Outcome outcome) {
     if (actions.isPresent() && !outcome.failed().isEmpty()) {
       Host.of(cluster.get())
@@ -120,57 +225,125 @@ public final class Faults implements AutoCloseable {
   public Outcome heal(Collection<NodeId> nodes) {
     record(
         nodes.containsAll(cluster.get().nodeIds()) ? "heal" : "heal " + NodeNames.join(" ", nodes));
-    return noting("has not confirmed the repair", onAll(nodes(nodes), admin::clearFaults));
+    List<RecordedFault> marked = file.clear(fault -> nodes.contains(fault.node()));
+    return clear(
+        nodes,
+        marked,
+        node ->
+            nodes.contains(node.id())
+                ? admin.clearFaults(node)
+                : clearById(node, ids(marked, node.id())));
   }
 
-  /** Clears some faults. Nodes that cannot be reached clear them when they expire. */
+  /** Clears some faults, as the {@link FaultList} has them. */
   public Outcome clear(Map<NodeId, List<FaultView>> faults) {
     if (actions.isPresent()) {
       FaultSummary.of(faults, cluster.get().nodeIds()).forEach(it -> record("clear " + it.text()));
     }
-    return noting(
-        "has not confirmed the repair",
-        onAll(
-            nodes(faults.keySet()),
-            node -> {
-              List<FaultView> cleared = new ArrayList<>();
-              for (FaultView fault : faults.get(node.id())) {
-                cleared.addAll(admin.clearFault(node, fault.id()));
-              }
-              return cleared;
-            }));
+    List<RecordedFault> marked =
+        file.clear(it -> faults.getOrDefault(it.node(), List.of()).stream().anyMatch(it::matches));
+    return clear(
+        faults.keySet(),
+        marked,
+        node ->
+            clearById(
+                node,
+                faults.containsKey(node.id())
+                    ? faults.get(node.id()).stream().map(FaultView::id).toList()
+                    : ids(marked, node.id())));
+  }
+
+  /**
+   * Clears the faults of an injection. Nodes that cannot be reached clear them when they expire.
+   */
+  public Outcome clear(long injection) {
+    List<RecordedFault> marked = file.clear(fault -> fault.injection() == injection);
+    return clear(Set.of(), marked, node -> clearById(node, ids(marked, node.id())));
+  }
+
+  /** Makes a request of some nodes, and of those whose faults have been marked as cleared. */
+  private Outcome clear(Collection<NodeId> named, List<RecordedFault> marked, Call request) {
+    ClusterState state = cluster.get();
+    Map<NodeId, RunState> states = localStates(state);
+    Set<NodeId> all = new TreeSet<>(named);
+    marked.forEach(fault -> all.add(fault.node()));
+    Set<NodeId> waiting = new TreeSet<>(absent(state, states));
+    waiting.retainAll(isStopped(states) && marked.isEmpty() ? Set.of() : all);
+    Outcome outcome = onAll(nodesExcept(all, waiting), request);
+    file.forget(fault ->
+        marked.contains(fault)
+            && (outcome.succeeded().containsKey(fault.node())
+                || states.get(fault.node()) == RunState.DOWN));
+    waiting.forEach(node -> outcome.defer(node, marked));
+    return noting("has not confirmed the repair", outcome);
+  }
+
+  private static List<String> ids(List<RecordedFault> faults, NodeId node) {
+    return faults.stream().filter(of(node)).map(RecordedFault::id).toList();
+  }
+
+  private List<FaultView> clearById(NodeRecord node, List<String> ids) throws IOException {
+    List<FaultView> cleared = new ArrayList<>();
+    for (String id : ids) {
+      cleared.addAll(admin.clearFault(node, id));
+    }
+    return cleared;
   }
 
   /** Ends the blocks of some links, which come in both directions, and returns those blocks. */
   public Outcome unblock(Set<Link> links) {
-    List<NodeRecord> ends = nodes(links.stream().map(Link::from).toList());
-    record("unblock " + NodeNames.join(" ", ends.stream().map(NodeRecord::id).toList()));
-    return noting("has not confirmed the repair", onAll(ends, node -> unblock(node, links)));
+    List<NodeId> ends =
+        nodes(links.stream().map(Link::from).toList()).stream().map(NodeRecord::id).toList();
+    record("unblock " + NodeNames.join(" ", ends));
+    ClusterState state = cluster.get();
+    Map<NodeId, RunState> states = localStates(state);
+    Set<NodeId> waiting = new TreeSet<>(absent(state, states));
+    waiting.retainAll(ends);
+    List<RecordedFault> opened =
+        file.read().stream()
+            .filter(it -> it.status() != RecordedFault.Status.CLEARED)
+            .filter(it -> blocksAny(it.node(), it.spec(), links))
+            .toList();
+    opened.forEach(file::clearOnly);
+    Outcome outcome = onAll(nodesExcept(ends, waiting), node -> unblock(node, links, opened));
+    // What the nodes have not narrowed themselves is narrowed in the record.
+    for (RecordedFault fault : opened) {
+      boolean isNarrowed =
+          outcome.succeeded().getOrDefault(fault.node(), List.of()).stream()
+              .anyMatch(fault::matches);
+      if (!isNarrowed) {
+        rest(fault.node(), fault.spec(), links)
+            .ifPresent(rest -> file.add(List.of(fault.replacedBy(FaultFile.NO_ID, rest))));
+      }
+    }
+    file.forget(fault ->
+        opened.stream().map(RecordedFault::cleared).anyMatch(fault::equals)
+            && (outcome.succeeded().containsKey(fault.node())
+                || states.get(fault.node()) == RunState.DOWN));
+    if (!isStopped(states) || !opened.isEmpty()) {
+      waiting.forEach(node -> outcome.defer(node, opened));
+    } else {
+      waiting.forEach(node -> outcome.failed().put(node, "is down"));
+    }
+    return noting("has not confirmed the repair", outcome);
   }
 
   /** A block of several peers is replaced by one of the others, before it is cleared. */
-  private List<FaultView> unblock(NodeRecord node, Set<Link> links) throws IOException {
+  private List<FaultView> unblock(NodeRecord node, Set<Link> links, List<RecordedFault> opened)
+      throws IOException {
     List<FaultView> cleared = new ArrayList<>();
     for (FaultView fault : admin.faults(node)) {
-      FaultSpec old = fault.spec();
-      SortedSet<NodeId> rest =
-          new TreeSet<>(old.peers().isEmpty() ? cluster.get().nodeIds() : old.peers());
-      rest.remove(node.id());
-      if (old.effect() instanceof Effect.Block
-          && rest.removeIf(peer -> links.contains(new Link(node.id(), peer)))) {
-        if (!rest.isEmpty()) {
-          long lease = Math.max(1, fault.remainingMillis());
-          admin.addFaults(
-              node,
-              List.of(
-                  new FaultSpec(
-                      old.effect(),
-                      old.direction(),
-                      rest,
-                      old.messages(),
-                      old.port(),
-                      old.seed(),
-                      lease)));
+      if (blocksAny(node.id(), fault.spec(), links)) {
+        Optional<FaultSpec> rest = rest(node.id(), fault.spec(), links);
+        if (rest.isPresent()) {
+          FaultSpec remaining = rest.get().lasting(Math.max(1, fault.remainingMillis()));
+          FaultView added = admin.addFaults(node, List.of(remaining)).getFirst();
+          var _ =
+              file.add(
+                  opened.stream()
+                      .filter(of(node.id()).and(it -> it.matches(fault)))
+                      .map(it -> it.replacedBy(added.id(), added.spec()))
+                      .toList());
         }
         cleared.addAll(admin.clearFault(node, fault.id()));
       }
@@ -178,11 +351,28 @@ public final class Faults implements AutoCloseable {
     return cleared;
   }
 
-  /** Renews the leases of faults, given by their ids. */
-  public Outcome renew(Map<NodeId, List<String>> ids, long leaseMillis) {
+  private static boolean blocksAny(NodeId node, FaultSpec spec, Set<Link> links) {
+    return spec.effect() instanceof Effect.Block
+        && spec.peers().stream().anyMatch(peer -> links.contains(new Link(node, peer)));
+  }
+
+  /** Returns a block without some links, unless it has no others. */
+  private Optional<FaultSpec> rest(NodeId node, FaultSpec block, Set<Link> links) {
+    List<NodeId> peers =
+        MissedFaults.withoutFormerPeers(block, cluster.get()).peers().stream()
+            .filter(peer -> !links.contains(new Link(node, peer)))
+            .toList();
+    return peers.isEmpty() ? Optional.empty() : Optional.of(block.between(peers));
+  }
+
+  /** Renews the leases of the faults of an injection, and returns those that nodes enforce. */
+  public Outcome renew(long injection, long leaseMillis) {
+    List<RecordedFault> faults = file.renew(injection, System.currentTimeMillis() + leaseMillis);
+    ClusterState state = cluster.get();
     return onAll(
-        nodes(ids.keySet()),
-        node -> admin.renewFaults(node, new Renewal(ids.get(node.id()), leaseMillis)));
+        nodesExcept(
+            faults.stream().map(RecordedFault::node).toList(), absent(state, localStates(state))),
+        node -> admin.renewFaults(node, new Renewal(ids(faults, node.id()), leaseMillis)));
   }
 
   /** Clears all faults of all nodes. */
@@ -190,31 +380,9 @@ public final class Faults implements AutoCloseable {
     return heal(cluster.get().nodeIds());
   }
 
-  /** Lists the active faults of all nodes. */
-  public Outcome list() {
-    return onAll(cluster.get().nodes(), admin::faults);
-  }
-
-  /** Lists the active faults of some nodes. */
-  public Outcome list(Collection<NodeId> nodes) {
-    return onAll(nodes(nodes), admin::faults);
-  }
-
-  /** Asks all nodes, over connections of its own, and waits for those that are slow. */
-  public static Outcome list(ClusterState cluster) {
-    try (AdminClient admin = new AdminClient(cluster)) {
-      return onAll(cluster.nodes(), admin::faults);
-    }
-  }
-
-  /** Returns the active faults, without waiting again for an mqnode that has just not answered. */
-  public static Map<NodeId, List<FaultView>> active(Cluster cluster, ClusterHealth health) {
-    List<NodeRecord> asked =
-        health.nodes().stream()
-            .filter(node -> node.answers() || !node.node().servesAdminApi())
-            .map(NodeHealth::node)
-            .toList();
-    return onAll(asked, cluster.admin()::faults).succeeded();
+  /** Asks all nodes for the faults that they enforce. {@link FaultList} has all others too. */
+  public static Outcome list(ClusterState cluster, AdminClient admin) {
+    return onAll(cluster.nodes(), admin::faults);
   }
 
   /** Returns true if a node says that it has such a fault. */
@@ -245,12 +413,16 @@ public final class Faults implements AutoCloseable {
     return cluster.get().nodes().stream().filter(node -> wanted.contains(node.id())).toList();
   }
 
-  private interface Call {
+  private List<NodeRecord> nodesExcept(Collection<NodeId> wanted, Set<NodeId> others) {
+    return nodes(wanted).stream().filter(node -> !others.contains(node.id())).toList();
+  }
+
+  interface Call {
     List<FaultView> on(NodeRecord node) throws IOException;
   }
 
   /** Sends all requests in parallel, so that an unresponsive node does not delay the others. */
-  private static Outcome onAll(List<NodeRecord> nodes, Call call) {
+  static Outcome onAll(List<NodeRecord> nodes, Call call) {
     Map<NodeId, List<FaultView>> succeeded = new ConcurrentSkipListMap<>();
     Map<NodeId, String> failed = new ConcurrentSkipListMap<>();
     Set<NodeId> refused = new ConcurrentSkipListSet<>();
@@ -268,7 +440,7 @@ public final class Faults implements AutoCloseable {
         });
       }
     }
-    return new Outcome(succeeded, failed, refused);
+    return new Outcome(succeeded, failed, refused, new TreeSet<>());
   }
 
   @Override

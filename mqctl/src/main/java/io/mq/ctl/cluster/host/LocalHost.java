@@ -15,6 +15,7 @@ import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -81,6 +82,11 @@ sealed class LocalHost implements Host, NodeRunner permits SandboxHost {
     requireFreePorts(node);
     NodeProgram program = NodeProgram.find(environment, state.program().map(ProgramState::program));
     return node.with(Optional.of(program.start(folder, state, node)));
+  }
+
+  @Override
+  public void requireStartable(List<NodeRecord> nodes) {
+    nodes.forEach(LocalHost::requireFreePorts);
   }
 
   /** Waits a moment: the system may free the ports of a killed process after its end. */

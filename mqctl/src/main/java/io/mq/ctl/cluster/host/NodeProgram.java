@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.config.OtherProgram.PeerPort;
 import io.mq.ctl.cluster.state.AssertionFolder;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.cluster.state.MemberStatus;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.cluster.state.NodeSetup;
@@ -20,6 +21,7 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.config.OpenAccess;
 import io.mq.shared.events.EventFile;
+import io.mq.shared.fault.FaultRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +68,7 @@ public interface NodeProgram {
     variables.putAll(FolderProcesses.mark(folder.path()));
     if (node.servesAdminApi()) {
       variables.put("MQ_DATA_MARK", folder.nodeFolder(node.id()).resolve("has-data").toString());
+      variables.put(FaultRecord.VARIABLE, FaultFile.path(folder).toString());
       variables.put(EventFile.VARIABLE, folder.events(node.id()).path().toString());
     } else {
       variables.put(DetachedServer.MARK, DetachedServer.mark(folder, node));

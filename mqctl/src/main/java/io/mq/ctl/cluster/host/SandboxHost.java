@@ -74,6 +74,10 @@ final class SandboxHost extends LocalHost {
     return node.with(Optional.of(program.start(folder, state, node)));
   }
 
+  /** Each node has a network of its own, whose ports nobody else can take. */
+  @Override
+  public void requireStartable(List<NodeRecord> nodes) {}
+
   /** The end of the first process of a namespace is complete only when all others have ended. */
   @Override
   public boolean signal(NodeRecord node, Signal signal) {

@@ -30,6 +30,7 @@ import java.util.Optional;
  * users.version    see {@link OwnUsers}
  * lock             held while the state changes
  * events.jsonl     what mqctl has done to the cluster
+ * faults/          {@link FaultFile}, once a fault has been injected
  * backup           restored by the nodes of a new cluster, then deleted
  * proxies.json     configuration of the sidecar of another program
  * proxies.log      its output

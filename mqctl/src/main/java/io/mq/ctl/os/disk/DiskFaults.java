@@ -164,8 +164,10 @@ final class DiskFaults {
     return Optional.empty();
   }
 
-  /** Ends the faults of the disk, as a power loss does for mqnode, which keeps them in memory. */
+  /** Ends the faults of the disk that do not outlive a process, as a power loss does for mqnode. */
   void powerLost() {
-    table.withEffect(DiskEffect.class).forEach(fault -> table.clear(fault.id()));
+    table.withEffect(DiskEffect.class).stream()
+        .filter(fault -> !fault.spec().effect().isLasting())
+        .forEach(fault -> table.clear(fault.id()));
   }
 }

@@ -1,5 +1,7 @@
 package io.mq.ctl.cluster.explain;
 
+import java.util.Set;
+import io.mq.ctl.cluster.fault.FaultList;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
-import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.fault.Direction;
@@ -372,8 +373,11 @@ class DiagnosisTest {
     assertTrue(
         diagnosis.reasons().contains("The network is partitioned: n1 n2 | n3 n4 | n5."),
         diagnosis.toString());
-    List<FaultSummary> active =
-        FaultSummary.of(faults, nodes.keySet().stream().map(NodeId::new).toList());
+    List<NodeId> all = nodes.keySet().stream().map(NodeId::new).toList();
+    List<FaultList.Part> parts = new ArrayList<>();
+    faults.forEach((node, own) ->
+        own.forEach(fault -> parts.add(new FaultList.Part(node, fault, FaultList.State.ACTIVE))));
+    FaultList active = new FaultList(all, parts, List.of(), Set.copyOf(all), Map.of());
     assertEquals(
         "The fault \"partition n1 n2 | n3 n4 | n5\" ends in 1m; mqctl heal clears it.",
         diagnosis.with(active, ofMqnode).reasons().getLast());

@@ -36,6 +36,7 @@ public final class FaultyClock implements LongSupplier {
     long now = timers.nanoTime();
     this.segment = new Segment(now, now, 1);
     table.onChange(this::faultsChanged);
+    faultsChanged();
   }
 
   @Override

@@ -96,7 +96,8 @@ public abstract class ClusterSystem implements SystemUnderTest {
     this.cluster = cluster;
     this.traits = traits;
     this.admin = new AdminClient(cluster.state()).forPolling();
-    this.faults = new Faults(follower.isPresent() ? cluster::layout : cluster::state);
+    this.faults =
+        new Faults(cluster.folder(), follower.isPresent() ? cluster::layout : cluster::state);
     this.leasedFaults = new LeasedFaults(faults);
     nodes().forEach(node -> logSizes.put(node, cluster.log(node).size()));
     cluster

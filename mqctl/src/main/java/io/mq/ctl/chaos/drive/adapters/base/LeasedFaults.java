@@ -6,15 +6,14 @@ import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
+import io.mq.shared.client.CallThreads;
+import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
 
 /**
  * Injects faults with short leases and renews them until they are cleared, so that they end soon
@@ -29,8 +28,8 @@ final class LeasedFaults implements AutoCloseable {
 
   private final Faults faults;
 
-  /** The last view of each fault, by injection. A node that is killed forgets its evidence. */
-  private final List<Map<Key, FaultView>> renewed = new CopyOnWriteArrayList<>();
+  /** The last view of each fault, by the number of its injection. */
+  private final Map<Long, Map<Key, FaultView>> renewed = new ConcurrentHashMap<>();
 
   private final Thread thread;
 
@@ -44,44 +43,54 @@ final class LeasedFaults implements AutoCloseable {
 
   /** Injects faults into nodes. */
   Injection inject(FaultPlan plan) {
-    Faults.Outcome result = faults.apply(plan);
-    Map<NodeId, List<FaultView>> active = result.succeeded();
-    if (active.isEmpty()) {
-      throw ClusterException.unreachable("no node accepted the fault: " + result.failed());
+    long number = Faults.newInjection();
+    Faults.Outcome result = faults.apply(plan, number);
+    if (result.deferred().containsAll(result.succeeded().keySet())) {
+      // A run counts on no fault that may never come into force.
+      var _ = faults.clear(number);
+      Map<NodeId, String> reasons = new TreeMap<>(result.failed());
+      result.deferred().forEach(node -> reasons.put(node, "is paused or down"));
+      throw ClusterException.unreachable("no node accepted the fault: " + reasons);
     }
-    Map<Key, FaultView> latest = new ConcurrentHashMap<>(byKey(result));
-    renewed.add(latest);
+    Map<Key, FaultView> latest = new ConcurrentHashMap<>();
+    remember(result, latest);
+    renewed.put(number, latest);
     return new Injection(
         () -> {
-          renewed.remove(latest);
-          latest.putAll(byKey(faults.clear(active)));
+          renewed.remove(number);
+          remember(faults.clear(number), latest);
         },
         () -> FaultView.total(latest.values()));
   }
 
-  private static Map<Key, FaultView> byKey(Faults.Outcome outcome) {
-    Map<Key, FaultView> views = new HashMap<>();
+  /** A node that restarts counts from 0 again, which must not erase that the fault has acted. */
+  private static void remember(Faults.Outcome outcome, Map<Key, FaultView> latest) {
     outcome
         .succeeded()
-        .forEach((node, own) -> own.forEach(view -> views.put(new Key(node, view.id()), view)));
-    return views;
+        .forEach((node, own) ->
+            own.forEach(view ->
+                latest.merge(
+                    new Key(node, view.id()),
+                    view,
+                    (old, now) -> hasActed(old) && !hasActed(now) ? old : now)));
   }
 
+  private static boolean hasActed(FaultView fault) {
+    return fault.evidence().filter(FaultEvidence::hasActed).isPresent();
+  }
+
+  /** Each injection has a thread, so that a node that hangs delays no other renewal. */
   private void renew() {
-    Map<NodeId, List<String>> ids = new TreeMap<>();
-    for (Map<Key, FaultView> latest : renewed) {
-      latest
-          .keySet()
-          .forEach(key -> ids.computeIfAbsent(key.node(), _ -> new ArrayList<>()).add(key.id()));
+    try (ExecutorService threads = CallThreads.open()) {
+      renewed.forEach((number, latest) -> threads.execute(() -> renew(number, latest)));
     }
-    if (!ids.isEmpty()) {
-      Map<Key, FaultView> views = byKey(faults.renew(ids, SystemUnderTest.LEASE_MILLIS));
-      // A node that has restarted may use the same id for another fault.
-      renewed.forEach(latest ->
-          latest.replaceAll((key, old) ->
-              views.containsKey(key) && views.get(key).spec().equals(old.spec())
-                  ? views.get(key)
-                  : old));
+  }
+
+  private void renew(long number, Map<Key, FaultView> latest) {
+    try {
+      remember(faults.renew(number, SystemUnderTest.LEASE_MILLIS), latest);
+    } catch (ClusterException e) {
+      // The run is ending, or the next renewal succeeds.
     }
   }
 
