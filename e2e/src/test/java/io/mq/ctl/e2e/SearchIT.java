@@ -15,6 +15,12 @@ import org.junit.jupiter.api.Test;
 /** {@code chaos search} on real clusters. {@code ComposeIT} has the one of a compose file. */
 class SearchIT extends SearchOnRedis {
 
+  /**
+   * For tests that keep failing. The last run of the tests begins after the limit, so only their
+   * timeout could cut a slow run short, and by default that follows from the limit.
+   */
+  private static final String SHORT_LIMIT = "--back-within 5s --test-timeout 2m";
+
   /** Loads its fixture once, as a migration would, and needs it from then on. */
   private static final String NEEDS_FIXTURE =
       """
@@ -26,7 +32,7 @@ class SearchIT extends SearchOnRedis {
   void a_search_continues_to_a_confirmed_finding_which_its_command_repeats() throws Exception {
     writeTest(NEEDS_FIXTURE);
     String options =
-        "--only kill,pause --for 2s --back-within 5s --junit " + folder.resolve("junit.xml");
+        "--only kill,pause --for 2s " + SHORT_LIMIT + " --junit " + folder.resolve("junit.xml");
 
     assertSays(5, "UNDECIDED .* Left: n1:kill, n1:pause", search(options + " --time 100ms"));
     assertSays(
@@ -73,7 +79,7 @@ class SearchIT extends SearchOnRedis {
       throws Exception {
     writeTest(TWO_CASES);
     String options =
-        "--only kill --for 500ms --back-within 5s --junit " + folder.resolve("junit.xml");
+        "--only kill --for 500ms " + SHORT_LIMIT + " --junit " + folder.resolve("junit.xml");
     Ended found = search(options);
     assertSays(4, "\\nVerdict: VIOLATION \\(1 confirmed\\)\\s*$", found);
     String entry = Files.readString(folder.resolve("runs/latest/to-accept.yaml"));
@@ -129,7 +135,7 @@ class SearchIT extends SearchOnRedis {
     assertSays(
         0,
         "The tests pass only once.*OK The system came back",
-        search("--only kill --for 2s --back-within 8s"));
+        search("--only kill --for 2s --back-within 8s --test-timeout 2m"));
   }
 
   @Test
