@@ -196,7 +196,7 @@ components:
         peers: {type: array, items: {type: string}, description: "Of network faults: nodes such as n2; by default all."}
         direction: {type: string, enum: [in, out, both], description: "Of network faults, as seen from this node; by default both."}
         messages: {type: array, items: {type: string, enum: [append, append-reply, vote, vote-reply, pre-vote, pre-vote-reply, timeout-now, repaired, snapshot, snapshot-reply]}, description: "Of network faults; by default all."}
-        leaseMillis: {type: integer, minimum: 1, maximum: 3600000, description: "When the node clears the fault; by default 60000."}
+        leaseMillis: {type: integer, minimum: 1, maximum: 604800000, description: "When the node clears the fault; by default 60000. At most 3600000, unless mqctl has started the node on its own machine."}
         seed: {type: integer, description: "Of random choices."}
         delayMillis: {type: integer, minimum: 1, maximum: 60000, description: "Required by delay and disk-slow; for reorder by default 20."}
         jitterMillis: {type: integer, minimum: 0, maximum: 60000, description: "Of delay and disk-slow; at most delayMillis."}
