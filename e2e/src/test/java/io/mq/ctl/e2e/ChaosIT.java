@@ -75,7 +75,7 @@ class ChaosIT {
             linger: 0s
             faults:
               - {at: 1s, kind: wipe, nodes: n2, for: 500ms}
-              - {after: 0s, kind: restart, nodes: n2}
+              - {after: 0s, kind: kill, nodes: n2}
               - {after: 0s, when: lag(n4) < 20, kind: membership, change: remove, nodes: leader,
                  for: 500ms}
               - {after: 0s, when: leader and nodes = 3, kind: membership, change: add, for: 500ms}
@@ -89,13 +89,13 @@ class ChaosIT {
       assertEquals(0, run.status(), run.toString());
       JsonObject effective = verdict().object("faults");
       assertEquals(1, effective.number("wipe"), run.toString());
-      assertEquals(1, effective.number("restart"), run.toString());
+      assertEquals(1, effective.number("kill"), run.toString());
       assertEquals(2, effective.number("membership"), run.toString());
       assertEquals(3, mqctl.nodes("default").size());
       assertTrue(Collections.disjoint(mqctl.nodes("default"), List.of("n2")), run.toString());
       List<JsonObject> faults = faults();
       assertTrue(
-          faults.stream().noneMatch(f -> said(f, "f", "restart") && said(f, "node", "n2")),
+          faults.stream().noneMatch(f -> said(f, "f", "kill") && said(f, "node", "n2")),
           "n2 is gone, and another was restarted in its place: " + faults);
       assertTrue(
           events().stream().anyMatch(e -> e.has("role") && said(e, "node", "n4")),

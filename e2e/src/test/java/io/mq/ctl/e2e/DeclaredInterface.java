@@ -181,9 +181,8 @@ final class DeclaredInterface implements AutoCloseable {
     names("schedule faults", "ctl.chaos.faults.PlannedFault", "FIELDS");
     names("node configuration", "shared.config.NodeConfigReader", "FIELDS");
     names("node configuration addresses", "shared.config.NodeConfigReader", "ADDRESS_FIELDS");
-    List<String> kinds =
-        new ArrayList<>(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
-    FaultCatalog.scheduled().forEach(kind -> kinds.addAll(FaultNames.others(kind)));
+    List<String> kinds = new ArrayList<>(FaultCatalog.all().stream().map(FaultKind::name).toList());
+    FaultCatalog.all().forEach(kind -> kinds.addAll(FaultNames.others(kind)));
     // The option takes these too, although it completes only one name for each fault.
     kinds.forEach(kind -> entries.add("option mqctl chaos run --faults VALUE " + kind));
     kinds.forEach(kind -> entries.add("input schedule kind: " + kind));

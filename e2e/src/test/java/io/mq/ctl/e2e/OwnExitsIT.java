@@ -31,7 +31,7 @@ class OwnExitsIT {
             folder.resolve("cluster.yaml"),
             "{nodes: 2, command: [sh, '{folder}/node.sh'], ready: 'true', keeps_data: true%s}"
                 .formatted(policy));
-    Path schedule = Schedules.thenAcknowledging(1, folder, "kind: restart, nodes: n1");
+    Path schedule = Schedules.thenAcknowledging(1, folder, "kind: kill, nodes: n1");
     Path script = Files.writeString(folder.resolve("test.sh"), "cd '" + folder + "'; " + test);
     try (Tool mqctl = new Tool()) {
       return mqctl.run(

@@ -109,7 +109,7 @@ class CommandLineTest extends CommandLineFixture {
           "fault add duplicate",
           "fault add reorder",
           "fault add bandwidth",
-          "fault add reset",
+          "fault add link-reset",
           "fault add disk-slow",
           "fault add disk-fail",
           "fault add disk-full",
@@ -445,12 +445,17 @@ class CommandLineTest extends CommandLineFixture {
   void fault_add_takes_the_names_of_other_commands() {
     for (String line :
         List.of(
-            "cut-off n1", "terminate n1", "slow --delay 1.5s", "failed-sync n1", "full-disk n1")) {
+            "cut-off n1",
+            "terminate n1",
+            "slow n1 --delay 1.5s",
+            "vanish n1",
+            "failed-sync n1",
+            "full-disk n1")) {
       mqctl(("fault add " + line).split(" "));
       assertTrue(err.toString().contains("there is no cluster yet"), line + ": " + err);
     }
-    assertEquals(2, mqctl("fault", "add", "vanish", "n1"));
-    assertTrue(err.toString().contains("did you mean chaos run --faults vanish?"), err.toString());
+    assertEquals(2, mqctl("fault", "add", "bridge", "n1"));
+    assertTrue(err.toString().contains("did you mean chaos run --faults bridge?"), err.toString());
   }
 
   @Test

@@ -3,6 +3,8 @@ package io.mq.ctl.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.cli.base.Context;
 import io.mq.ctl.cli.output.Terminals;
 import io.mq.ctl.cluster.script.Words;
@@ -99,7 +101,7 @@ class CommandTreeTest {
   }
 
   @Test
-  void fault_add_has_a_subcommand_for_every_effect() {
+  void fault_add_has_a_subcommand_for_every_effect_and_outage() {
     CommandSpec add =
         model().subcommands().get("fault").getSubcommands().get("add").getCommandSpec();
     assertEquals(
@@ -107,15 +109,21 @@ class CommandTreeTest {
                 Arrays.stream(Effect.Type.values())
                     .flatMap(
                         type -> Stream.concat(Stream.of(type.toString()), type.aliases().stream())),
-                Stream.of(
-                    "slow",
-                    "slow-disk",
-                    "failed-sync",
-                    "truncate",
-                    "client-cut",
-                    "client-delay",
-                    "client-drop",
-                    "lost-reply"))
+                Stream.concat(
+                    Stream.of(Outage.values())
+                        .map(Outage::word)
+                        .filter(it -> FaultNames.ownCommand(it).isEmpty()),
+                    Stream.of(
+                        "link-reset",
+                        "one-way",
+                        "slow-disk",
+                        "failed-sync",
+                        "truncate",
+                        "client-cut",
+                        "client-delay",
+                        "client-drop",
+                        "lost-reply")))
+            .distinct()
             .sorted()
             .toList(),
         add.subcommands().keySet().stream().sorted().toList());

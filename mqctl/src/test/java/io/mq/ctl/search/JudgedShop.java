@@ -40,7 +40,6 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** The shop of a seed under {@code chaos run} or {@code chaos search}, and the verdict on it. */
 final class JudgedShop {
@@ -136,7 +135,7 @@ final class JudgedShop {
     sighting = Collections.max(List.of(sighting, trial.sighting()));
     messages.addAll(trial.messages);
     RunResult run = trial.judge(folder, course.faults().begun(), course.faults().missed());
-    List<Integer> origins = IntStream.range(0, script.moves().size()).boxed().toList();
+
     Task.Script once =
         new Task.Script(
             script.moves().stream().map(it -> it.times(1)).toList(),
@@ -147,8 +146,7 @@ final class JudgedShop {
             false,
             false);
     Result read =
-        new Reading(run, layout, once, origins, Optional.empty(), 0)
-            .result(false, List.of(), List.of());
+        new Reading(run, layout, once, Optional.empty(), 0).result(false, List.of(), List.of());
     // The simulated cluster knows the points, and how many passes fit between the faults.
     Result.Tests own = read.tests();
     return new Result(

@@ -6,7 +6,6 @@ import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.Model.Occasion;
 import io.mq.ctl.search.model.FaultVariant;
-import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;
 import java.util.List;
@@ -201,7 +200,7 @@ public final class Models {
                 (hit, _, _) ->
                     hit.move().outage() == Outage.CUT_OFF
                         && hit.node().equals("n1")
-                        && hit.move().form() == Move.Form.WHOLE),
+                        && hit.move().isWhole()),
         application("gives up after 10 s", 1_000, 1)
             .bug(
                 Effect.DAMAGE,
@@ -246,7 +245,7 @@ public final class Models {
   private static Model.Trigger onDb(Outage... outages) {
     return (hit, _, _) ->
         hit.node().equals("n1")
-            && hit.move().form() == Move.Form.WHOLE
+            && hit.move().isWhole()
             && List.of(outages).contains(hit.move().outage());
   }
 
@@ -270,7 +269,7 @@ public final class Models {
                 Effect.WRONG_ONCE,
                 (hit, earlier, _) ->
                     hit.crashesAt("sync wal")
-                        || (hit.move().form() == Move.Form.WHOLE
+                        || (hit.move().isWhole()
                             && hit.move().outage() == Outage.KILL
                             && hit.node().equals("n1")
                             && earlier.isEmpty())),

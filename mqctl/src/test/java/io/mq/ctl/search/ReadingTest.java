@@ -66,6 +66,6 @@ class ReadingTest {
         new Model("shop", 200).service("payments", 1, false).service("shop", 1, false).layout();
     Task.Script script = new Task.Script(List.of(kill), 0, 0, Optional.empty(), 0, false, false);
 
-    return new Reading(run, layout, script, List.of(0), Optional.empty(), 0);
+    return new Reading(run, layout, script, Optional.empty(), 0);
   }
 }

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.faults.Situation;
-import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
@@ -169,7 +168,7 @@ class StormPlanIT {
   @Test
   void the_random_storm_does_without_the_faults_that_are_skipped() {
     assertEquals(
-        Set.of(StepFault.PARTITION, StepFault.ONE_WAY, StepFault.DELAY, StepFault.POWER_LOSS),
+        Set.of("partition", "one-way", "delay", "power-loss"),
         Attempt.moves(search(raft, "storm random", "n2:kill,pause").call(1).progress().storms())
             .stream()
             .flatMap(it -> it.storm().orElseThrow().steps().orElseThrow().stream())

@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param traffic what the switch, the proxies or mqnode saw it affect; empty if that is not counted
  * @param behind the nodes that may not have caught up after a restart when it stopped others
  * @param escape why a victim kept serving although it was stopped or paused; else empty
+ * @param ended when it was cleared; empty if it has no {@link FaultInjected}
  */
 public record FaultOutcome(
     long time,
@@ -26,12 +27,14 @@ public record FaultOutcome(
     String problem,
     Optional<FaultEvidence> traffic,
     List<String> behind,
-    String escape)
+    String escape,
+    Optional<Long> ended)
     implements Observation {
 
   /** Returns the outcome of a fault that has touched nothing. */
   public static FaultOutcome missed(long time, String name, String problem) {
-    return new FaultOutcome(time, name, -1, List.of(), problem, Optional.empty(), List.of(), "");
+    return new FaultOutcome(
+        time, name, -1, List.of(), problem, Optional.empty(), List.of(), "", Optional.empty());
   }
 
   /** Returns true if its kind has one of these impacts. */

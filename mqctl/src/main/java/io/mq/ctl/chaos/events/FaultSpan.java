@@ -4,8 +4,8 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultDetails;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
-import io.mq.shared.history.HistoryEvent.FaultEvent;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -23,10 +23,24 @@ public record FaultSpan(
     String point,
     FaultDetails details) {
 
-  public static FaultSpan begun(FaultEvent event, FaultInjected fault) {
-    List<String> victims = event.node() == null ? List.of() : List.of(event.node().split(" "));
-    return new FaultSpan(
-        event.action(), victims, event.timeNanos(), Long.MAX_VALUE, fault.point(), fault.details());
+  /** Returns the faults of a run by their beginnings, except those that touched nothing. */
+  public static List<FaultSpan> all(Evidence evidence) {
+    Map<Long, FaultSpan> spans = new LinkedHashMap<>();
+    for (FaultInjected it : evidence.all(FaultInjected.class)) {
+      spans.put(
+          it.op(),
+          new FaultSpan(
+              it.name(), it.victims(), it.time(), Long.MAX_VALUE, it.point(), it.details()));
+    }
+    for (FaultOutcome end : evidence.all(FaultOutcome.class)) {
+      if (end.hasActed()) {
+        spans.computeIfPresent(
+            end.op(), (_, span) -> span.until(end.ended().orElse(Long.MAX_VALUE)));
+      } else {
+        spans.remove(end.op());
+      }
+    }
+    return List.copyOf(spans.values());
   }
 
   public FaultSpan until(long nanos) {
@@ -51,28 +65,10 @@ public record FaultSpan(
     return kind.equals(other.kind) && victims.equals(other.victims) && point.equals(other.point);
   }
 
-  /**
-   * Leaves out each fault that only extends another one to the links of the clients. A search cuts
-   * a node off with two such faults, which people see as one.
-   */
-  public static List<FaultSpan> withoutTwins(List<FaultSpan> faults) {
-    Map<String, String> twins =
-        Map.of("client-cut", "isolate", "client-delay", "delay", "lost-reply", "reset");
-    return faults.stream()
-        .filter(twin ->
-            !twins.containsKey(twin.kind)
-                || faults.stream()
-                    .noneMatch(it ->
-                        it.kind.equals(twins.get(twin.kind))
-                            && it.victims.equals(twin.victims)
-                            && it.overlaps(twin.fromNanos, twin.toNanos)))
-        .toList();
-  }
-
   /** Groups the faults that follow each other and are alike. */
   public static List<List<FaultSpan>> series(List<FaultSpan> faults) {
     List<List<FaultSpan>> series = new ArrayList<>();
-    for (FaultSpan fault : withoutTwins(faults)) {
+    for (FaultSpan fault : faults) {
       if (series.isEmpty() || !series.getLast().getFirst().isLike(fault)) {
         series.add(new ArrayList<>());
       }
@@ -84,6 +80,7 @@ public record FaultSpan(
   /** Returns true if nothing happens at its end. */
   public boolean isOverAtOnce() {
     return List.of("transfer", "election").contains(catalogName())
-        || (catalogName().equals("reset") && !point.isEmpty());
+        || (List.of("reset", "long-reset", "link-reset").contains(catalogName())
+            && !point.isEmpty());
   }
 }

@@ -21,9 +21,15 @@ public final class AimedFault {
   private static final long HOLD_MILLIS = 50;
 
   private static final List<FaultKind> STOPPING =
-      List.of(ProcessFaults.KILL, ProcessFaults.RESTART, DiskFaults.POWER_LOSS);
+      List.of(ProcessFaults.KILL, ProcessFaults.LONG_STOP, DiskFaults.POWER_LOSS);
+  private static final List<FaultKind> TERMINATING =
+      List.of(ProcessFaults.TERMINATE, ProcessFaults.RESTART);
   private static final List<FaultKind> RESETTING =
-      List.of(LinkFaults.RESET, ClientLinkFaults.LOST_REPLY);
+      List.of(
+          NetworkOutages.RESET,
+          NetworkOutages.LONG_RESET,
+          LinkFaults.RESET,
+          ClientLinkFaults.LOST_REPLY);
 
   private final PlannedFault plan;
   private final Target target;
@@ -48,7 +54,7 @@ public final class AimedFault {
 
   private static Trap.Threads threads(PlannedFault plan) {
     Cue.Aim aim = plan.cue().aim().orElseThrow();
-    if (plan.kind().equals(ProcessFaults.TERMINATE)) {
+    if (TERMINATING.contains(plan.kind())) {
       // The script that passes the signal on to a container must be able to use its own files.
       return Trap.Threads.ANSWER;
     }
@@ -78,7 +84,7 @@ public final class AimedFault {
     }
     boolean fits =
         STOPPING.contains(kind)
-            || kind.equals(ProcessFaults.TERMINATE)
+            || TERMINATING.contains(kind)
             || kind.equals(ProcessFaults.PAUSE)
             || kind.equals(DiskFaults.SLOW_FORCE)
             || kind.equals(DiskFaults.TORN_TAIL)
@@ -153,7 +159,7 @@ public final class AimedFault {
     }
     Injected injected;
     try {
-      if (kind.equals(ProcessFaults.TERMINATE)) {
+      if (TERMINATING.contains(kind)) {
         // Release the node as soon as it has the signal, so that it can finish its work.
         return ProcessFaults.terminate(node, target, () -> release(Trap.Release.PASS));
       }

@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /** Faults of disks. mqnode injects them itself, and {@link Disks} does it for other programs. */
-final class DiskFaults {
+public final class DiskFaults {
 
   private static final Setting<String> DROP = Setting.choice("drop", List.of("all", "some"));
 
@@ -43,7 +43,7 @@ final class DiskFaults {
           .orElse(0L)
           .withOption("--calls", Unit.N, "Fail only N calls, if not 0");
 
-  static final FaultKind POWER_LOSS =
+  public static final FaultKind POWER_LOSS =
       FaultKind.named("power-loss", "Kill nodes and discard the data they had not fsynced")
           .settings(DROP, TELLS)
           .needs(Need.DISKS, Need.PROCESSES)

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The common settings and the injection of faults that consist of an {@link Effect}. */
@@ -108,6 +109,23 @@ final class Effects {
         FaultPlan.of(seeded, nodes, target.all()),
         nodes,
         FaultDetails.of(spec.effect().describe() + where).onPort(fault.settings().get(PORT)));
+  }
+
+  /** Injects a fault of its victims' links. */
+  static Injected inject(
+      FaultKind.Wiring wiring,
+      Function<Settings, String> words,
+      PlannedFault fault,
+      Target target) {
+    List<NodeId> nodes = target.select(fault.nodes());
+    boolean carriesClients = target.system().traits().carriesClients();
+    LinkScope scope =
+        new LinkScope(nodes, target.all(), carriesClients, SystemUnderTest.LEASE_MILLIS);
+    Settings settings = fault.settings();
+    return target.inject(
+        wiring.plan(settings, scope),
+        nodes,
+        FaultDetails.of(words.apply(settings)).onPort(settings.get(PORT)));
   }
 
   /** Returns true if the settings of a fault select a port or the clients. */

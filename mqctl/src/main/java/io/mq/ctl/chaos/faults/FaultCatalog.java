@@ -14,8 +14,14 @@ public final class FaultCatalog {
               ProcessFaults.KILL,
               ProcessFaults.TERMINATE,
               ProcessFaults.RESTART,
+              ProcessFaults.LONG_STOP,
               ProcessFaults.CRASH_LOOP,
               ProcessFaults.PAUSE,
+              NetworkOutages.CUT_OFF,
+              NetworkOutages.LONG_CUT,
+              NetworkOutages.RESET,
+              NetworkOutages.LONG_RESET,
+              NetworkOutages.SLOW,
               PartitionFaults.PARTITION,
               PartitionFaults.ONE_WAY,
               PartitionFaults.ISOLATE,
@@ -71,14 +77,9 @@ public final class FaultCatalog {
     return List.copyOf(ALL);
   }
 
-  /** Returns the faults that schedules can use. */
-  public static List<FaultKind> scheduled() {
-    return ALL.stream().filter(kind -> kind.planner().isPresent()).toList();
-  }
-
-  /** Returns the fault of schedules that has this name or alias. */
+  /** Returns the fault that has this name or alias. */
   public static Optional<FaultKind> find(String name) {
-    return scheduled().stream().filter(kind -> kind.isNamed(name)).findFirst();
+    return ALL.stream().filter(kind -> kind.isNamed(name)).findFirst();
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.os.disk.FileDamage;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
@@ -11,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -24,7 +26,10 @@ import java.util.stream.Stream;
  * @param aliases other names that are accepted there
  * @param summary what it does, as a line of help
  * @param example arguments for the example in the help of {@code fault add}
- * @param planner chooses victims, settings and duration at random; empty if schedules cannot use it
+ * @param planner chooses victims, settings and duration at random
+ * @param usualMillis how long it lasts unless the user says so; empty if its name does not imply
+ *     that
+ * @param wiring what it does to the links of its victims, if it does nothing else
  * @param effect what the nodes do until a lease expires, if the fault consists of that
  * @param links narrows the effect to the links that this kind is about
  * @param damage what it does to the files of a stopped node, if anything
@@ -37,7 +42,9 @@ public record FaultKind(
     List<Setting<?>> settings,
     Set<Need> needs,
     Set<Impact> impacts,
-    Optional<Function<RandomFault, PlannedFault>> planner,
+    Function<RandomFault, PlannedFault> planner,
+    OptionalLong usualMillis,
+    Optional<Wiring> wiring,
     Optional<Function<Settings, Effect>> effect,
     UnaryOperator<FaultSpec> links,
     Optional<FileDamage> damage,
@@ -57,11 +64,18 @@ public record FaultKind(
     LINKS,
     /** It disturbs the links between its victims and the clients, and no others. */
     CLIENT_LINKS,
+    /** It disturbs all links of its victims, and in a sandbox also those to the clients. */
+    ALL_LINKS,
     /** It acts on the clients, not on the nodes. */
     CLIENTS
   }
 
-  /** Injects a fault during a chaos run. */
+  /** Plans a fault of links without touching a node, so that commands and runs inject the same. */
+  public interface Wiring {
+    FaultPlan plan(Settings settings, LinkScope scope);
+  }
+
+  /** Injects a fault into a running system. */
   public interface Injector {
     /** Throws a {@code ClusterException} if it could not, and then leaves no trace. */
     Injected inject(PlannedFault fault, Target target);
@@ -110,6 +124,11 @@ public record FaultKind(
     if (effect.isPresent()) {
       var _ = Effects.spec(this, values);
     }
+    if (wiring.isPresent()) {
+      // The ranges of values are checked where a plan is made of them.
+      List<NodeId> two = List.of(new NodeId(1), new NodeId(2));
+      var _ = wiring.get().plan(values, new LinkScope(two, two, false, 1));
+    }
     return values;
   }
 
@@ -127,8 +146,10 @@ public record FaultKind(
     private final List<Setting<?>> settings = new ArrayList<>();
     private final Set<Need> needs = EnumSet.noneOf(Need.class);
     private final Set<Impact> impacts = EnumSet.noneOf(Impact.class);
-    private String example = "";
-    private Optional<Function<RandomFault, PlannedFault>> planner = Optional.empty();
+    private String example = "n2 --for 30s";
+    private Function<RandomFault, PlannedFault> planner = RandomFault::onLeaderOrNode;
+    private OptionalLong usualMillis = OptionalLong.empty();
+    private Optional<Wiring> wiring = Optional.empty();
     private Optional<Function<Settings, Effect>> effect = Optional.empty();
     private UnaryOperator<FaultSpec> links = UnaryOperator.identity();
     private Optional<FileDamage> damage = Optional.empty();
@@ -168,10 +189,21 @@ public record FaultKind(
       return needs(Need.SANDBOX).impacts(Impact.LINKS, Impact.CLIENT_LINKS).settings(Effects.PORT);
     }
 
-    /** Lets schedules use the fault. */
+    /** Says how random schedules draw it. By default, it hits the leader or any node. */
     public Builder planner(Function<RandomFault, PlannedFault> other) {
-      planner = Optional.of(other);
+      planner = other;
       return this;
+    }
+
+    Builder lasts(long millis) {
+      usualMillis = OptionalLong.of(millis);
+      return this;
+    }
+
+    /** Makes it a fault of its victims' links, which a history describes with these words. */
+    Builder wiring(Wiring other, Function<Settings, String> words) {
+      wiring = Optional.of(other);
+      return injector((fault, target) -> Effects.inject(other, words, fault, target));
     }
 
     /** Lets {@code fault add} inject an effect. So do schedules, unless there is an injector. */
@@ -206,6 +238,8 @@ public record FaultKind(
           Set.copyOf(needs),
           Set.copyOf(impacts),
           planner,
+          usualMillis,
+          wiring,
           effect,
           links,
           damage,

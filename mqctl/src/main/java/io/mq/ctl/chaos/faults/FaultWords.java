@@ -56,13 +56,14 @@ public final class FaultWords {
   private static final Map<String, String> STAND_INS =
       inverse(
           """
-          restart: new-address recreate reboot
+          terminate: restart
+          kill: new-address recreate reboot
           pause: hang client-cut
           late-start: late-boot warming-up
           terminate: maintenance transfer
-          delay: overloaded client-delay reorder
+          delay: slow overloaded client-delay reorder
           drop: client-drop
-          reset: lost-reply duplicate
+          link-reset: reset long-reset lost-reply duplicate
           torn-tail: truncate bit-flip
           isolate: stale-leader stale-candidate election
           """);
@@ -81,7 +82,7 @@ public final class FaultWords {
   /** Returns all words that name a fault or the end of one. */
   public static Set<String> all() {
     Set<String> words = new TreeSet<>(SYNONYMS.keySet());
-    for (FaultKind kind : FaultCatalog.scheduled()) {
+    for (FaultKind kind : FaultCatalog.all()) {
       words.add(kind.name());
       words.addAll(FaultNames.others(kind));
     }
@@ -127,7 +128,7 @@ public final class FaultWords {
         .flatMap(each -> FaultNames.find(each).stream())
         .filter(works)
         .findFirst()
-        .map(kind -> shown(name, kind));
+        .map(FaultKind::name);
   }
 
   /** Returns the faults that work and are nearest to what was typed; none for an ending. */
@@ -137,11 +138,5 @@ public final class FaultWords {
         .flatMap(name -> nearest(name, works).stream())
         .distinct()
         .toList();
-  }
-
-  /** A name such as long-stop also says for how long, which that of its fault would lose. */
-  private static String shown(String name, FaultKind kind) {
-    FaultNames.Meaning meaning = FaultNames.meaning(name);
-    return meaning.forMillis() > 0 && meaning.name().equals(kind.name()) ? name : kind.name();
   }
 }

@@ -12,7 +12,7 @@ import io.mq.shared.fault.Effect.Reorder;
 import io.mq.shared.fault.Effect.Reset;
 
 /** Faults of the messages between the nodes. */
-final class LinkFaults {
+public final class LinkFaults {
 
   private static final Setting<Long> REORDER_MILLIS =
       Setting.number("delayMillis")
@@ -27,9 +27,10 @@ final class LinkFaults {
           .onLinks()
           .effect(_ -> new Block())
           .example("--from n1 --to n2,n3")
+          .injector(LinkFaults::block)
           .build();
 
-  static final FaultKind DELAY =
+  public static final FaultKind DELAY =
       FaultKind.named(Effect.Type.DELAY, "Delay messages without reordering them")
           .settings(Effects.DELAY, Effects.JITTER)
           .onLinks()
@@ -81,7 +82,7 @@ final class LinkFaults {
           .build();
 
   static final FaultKind RESET =
-      FaultKind.named(Effect.Type.RESET, "Close connections and lose what is in flight")
+      FaultKind.named("link-reset", "Close connections and lose what is in flight")
           .settings(Effects.rate("1%", "Share of messages that close the connection"))
           .onLinks()
           .effect(given -> new Reset(given.get(Effects.RATE)))
@@ -90,4 +91,10 @@ final class LinkFaults {
           .build();
 
   private LinkFaults() {}
+
+  /** Like a partition, a block leaves the links to spared nodes alone unless it names them. */
+  private static Injected block(PlannedFault fault, Target target) {
+    boolean namesPeers = fault.settings().has(Effects.PEERS);
+    return Effects.inject(namesPeers ? fault : fault.with(Effects.PEERS, target.all()), target);
+  }
 }

@@ -28,10 +28,13 @@ final class MachineFaults {
 
   static final Setting<Tells> TELLS = Setting.choice("tells", List.of(Tells.values()));
 
-  private static final Setting<String> ADDRESS = Setting.choice("address", List.of("same", "new"));
+  private static final Setting<String> ADDRESS =
+      Setting.choice("address", List.of("same", "new"))
+          .withOption("--address", Setting.Unit.WORD, "Address at which it returns: same or new");
 
   private static final Setting<List<String>> STARTING =
-      Setting.list("starting", "names of nodes", word -> word);
+      Setting.list("starting", "names of nodes", word -> word)
+          .withOption("--starting", Setting.Unit.WORD, "Callers to restart (default: all)");
 
   /** The sidecar records an exit a moment after it has happened. */
   private static final long EXIT_MILLIS = 2_000;
@@ -48,13 +51,16 @@ final class MachineFaults {
         FaultKind.named(outage.word(), summary(outage))
             .needs(Need.PROCESSES, Need.SANDBOX)
             .impacts(outage.stopsNodes() ? Impact.RESTARTS : Impact.LINKS)
-            .planner(RandomFault::onLeaderOrNode)
             .injector((fault, target) ->
                 outage.has(Lasts.FROM_THE_START)
                     ? beginBeforeCallers(outage, fault, target)
                     : begin(outage, fault, target.select(fault.nodes()), target));
     if (outage.endsInSilence()) {
-      kind.settings(TELLS);
+      kind.settings(
+          TELLS.withOption(
+              "--tells",
+              Setting.Unit.WORD,
+              "Whose connections close at once: nobody, clients or all"));
     }
     if (outage.endsInSilence() && outage.has(Returns.RESTARTED)) {
       kind.settings(ADDRESS);
@@ -71,6 +77,9 @@ final class MachineFaults {
     }
     if (outage.has(Returns.WITH_ONLY_VOLUMES)) {
       kind.needs(Need.CONTAINERS);
+    }
+    if (outage.has(Lasts.OVER_A_MINUTE)) {
+      kind.lasts(Outage.LONG_MILLIS);
     }
     return kind.build();
   }
@@ -89,8 +98,8 @@ final class MachineFaults {
       action = "Kill a node and leave its connections open";
     }
     return action
-        + (outage.has(Lasts.FROM_THE_START) ? "; restart its callers" : "")
-        + (outage.has(Returns.AT_NEW_ADDRESS) ? "; change its address" : "");
+        + (outage.has(Lasts.FROM_THE_START) ? "; restart callers" : "")
+        + (outage.has(Returns.AT_NEW_ADDRESS) ? "; move its IP" : "");
   }
 
   /** Returns true if a fault changes an address, although its kind does not always do so. */

@@ -22,14 +22,12 @@ import io.mq.ctl.os.disk.DiskError;
 import io.mq.ctl.os.point.Point;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * What can happen to a service: a name from life for one answer to each of four questions. All else
- * follows from those answers, so other code asks for a {@link OutagePart part}, and names no
- * outage.
+ * follows from those answers, and each is the {@link #kind} of the catalog that has its name.
  *
  * <p>The list covers each pair of answers that can occur together and do not mask each other, which
  * a test checks. The plainest outages come first.
@@ -66,13 +64,6 @@ public enum Outage {
 
   /** The wait for a caller's first attempt. It may connect only when it gets a request. */
   static final long ATTEMPT_MILLIS = 30_000;
-
-  /** A kind of fault of a schedule, with its settings. */
-  public record Fault(String kind, Map<String, String> settings) {
-    Fault(String kind) {
-      this(kind, Map.of());
-    }
-  }
 
   private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
   private final List<OutagePart> parts;
@@ -119,11 +110,6 @@ public enum Outage {
     };
   }
 
-  /** Returns the plainest outage with a part. */
-  public static Outage plainest(OutagePart part) {
-    return Stream.of(values()).filter(each -> each.has(part)).findFirst().orElseThrow();
-  }
-
   public boolean has(OutagePart part) {
     return parts.contains(part);
   }
@@ -151,7 +137,7 @@ public enum Outage {
   /**
    * Returns true if the service ends, and its machine does not tell the callers that it is down.
    */
-  boolean endsInSilence() {
+  public boolean endsInSilence() {
     return !has(AS_IT_WAS) && !has(REFUSAL);
   }
 
@@ -215,33 +201,27 @@ public enum Outage {
     return List.of(has(Open.RESET) || has(Open.KEPT) ? RESET : PAUSE);
   }
 
-  /**
-   * Returns true if no plain fault does it, so that the catalog has one that is built from its
-   * parts.
-   */
+  /** Returns true if {@link MachineFaults} builds its kind from its parts. */
   boolean isOwnFault() {
     boolean isPlain = has(AS_IT_WAS) ? status().isEmpty() : has(RESTARTED) && has(REFUSAL);
     return has(FROM_THE_START) || !(isPlain || needsDisk());
   }
 
-  /** Returns its faults. If there is a second, it does the same to the links of the clients. */
-  public List<Fault> faults() {
-    if (isOwnFault() || needsDisk()) {
-      // The tests are told, since a test that waits for ever is no fault of the system.
-      return List.of(
-          new Fault(word, isOwnFault() && endsInSilence() ? Map.of("tells", "clients") : Map.of()));
-    }
-    Map<String, String> delay = Map.of("delayMillis", "300");
-    return switch ((Open) parts.getFirst()) {
-      case CLOSED -> List.of(new Fault("kill"));
-      case DRAINED -> List.of(new Fault("terminate"));
-      case FROZEN -> List.of(new Fault("pause"));
-      case SILENT -> List.of(new Fault("isolate"), new Fault("client-cut"));
-      case SLOW -> List.of(new Fault("delay", delay), new Fault("client-delay", delay));
-      // Requests still arrive, so that those who wait for their effects get a packet, and a reset.
-      case RESET ->
-          List.of(new Fault("reset", Map.of("direction", "out")), new Fault("lost-reply"));
-      case KEPT -> throw new IllegalStateException(this + " does nothing");
+  public FaultKind kind() {
+    return FaultCatalog.find(word).orElseThrow();
+  }
+
+  /**
+   * Returns the outage that does all that a kind of fault does to a node, and perhaps more. A
+   * search that skips {@code cut-off} must not partition the node either.
+   */
+  public static Optional<Outage> including(String kind) {
+    return switch (kind) {
+      case "terminate" -> Optional.of(RESTART);
+      case "isolate", "block", "partition", "one-way", "client-cut" -> Optional.of(CUT_OFF);
+      case "delay", "client-delay" -> Optional.of(SLOW);
+      case "link-reset", "lost-reply" -> Optional.of(RESET);
+      default -> Stream.of(values()).filter(it -> it.word.equals(kind)).findFirst();
     };
   }
 }

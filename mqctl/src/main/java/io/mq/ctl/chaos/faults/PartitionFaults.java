@@ -4,8 +4,10 @@ import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.cluster.fault.FaultPlan;
+import io.mq.ctl.cluster.fault.Link;
 import io.mq.ctl.cluster.fault.Partition;
 import io.mq.ctl.cluster.fault.Shape;
+import io.mq.ctl.support.ClusterException;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.fault.FaultSpec;
@@ -14,32 +16,34 @@ import io.mq.shared.id.NodeId;
 import java.util.List;
 
 /** Faults that cut links between the nodes. */
-final class PartitionFaults {
+public final class PartitionFaults {
 
   private static final long LEASE_MILLIS = SystemUnderTest.LEASE_MILLIS;
 
   private static final List<String> GROUPS =
       List.of("minority | rest", "leader | rest", "majority | rest");
   private static final List<Direction> WAYS = List.of(Direction.IN, Direction.OUT);
-  private static final Setting<Direction> WAY = Setting.choice("direction", WAYS);
+  private static final Setting<Direction> WAY =
+      Setting.choice("direction", WAYS)
+          .withOption("--direction", Setting.Unit.WORD, "Traffic to drop: in or out");
 
-  static final FaultKind PARTITION =
+  public static final FaultKind PARTITION =
       cutting("partition", "Split the nodes into groups")
           .planner(random -> random.lasting(groups(random)))
           .injector(PartitionFaults::partition)
           .build();
 
-  static final FaultKind ONE_WAY =
+  public static final FaultKind ONE_WAY =
       cutting("one-way", "Let nodes send but not receive, or the reverse")
           .settings(WAY, Effects.MESSAGES)
           .planner(random ->
               random.maybeRestricted(random.onLeaderOrNode().with(WAY, random.oneOf(WAYS))))
-          .injector(PartitionFaults::oneWay)
+          .wiring(PartitionFaults::oneWay, PartitionFaults::lostTraffic)
           .build();
 
-  static final FaultKind ISOLATE =
-      shaped("isolate", Shape.ISOLATE, "Cut nodes off from all others")
-          .planner(RandomFault::onLeaderOrNode)
+  public static final FaultKind ISOLATE =
+      cutting("isolate", "Cut nodes off from all others, but not from clients")
+          .wiring(PartitionFaults::isolate, _ -> Shape.ISOLATE.effect())
           .build();
 
   static final FaultKind MAJORITY_RING =
@@ -107,18 +111,29 @@ final class PartitionFaults {
     return inject(fault, target, cut, nodes, FaultDetails.of(shape.effect()));
   }
 
+  private static FaultPlan isolate(Settings settings, LinkScope scope) {
+    if (scope.targets().size() < 2) {
+      throw ClusterException.usage("a cluster of one node has no links to cut.");
+    }
+    return FaultPlan.ofLinks(
+            new Block(),
+            Link.between(scope.victims(), scope.targets(), true),
+            FaultPlan.Options.lease(scope.leaseMillis()))
+        .onPort(settings.get(Effects.PORT));
+  }
+
   /** A node can send but not receive, or receive but not send (lesson 8). */
-  private static Injected oneWay(PlannedFault fault, Target target) {
-    Direction way = fault.settings().get(WAY);
-    List<MessageType> types = fault.settings().get(Effects.MESSAGES);
-    FaultSpec block = FaultSpec.network(new Block(), LEASE_MILLIS).with(way).only(types);
-    List<NodeId> nodes = target.select(fault.nodes());
-    String lost = types.isEmpty() ? "nothing" : "no " + Setting.format(types);
-    return inject(
-        fault,
-        target,
-        FaultPlan.of(block, nodes, target.all()),
-        nodes,
-        FaultDetails.of((way == Direction.IN ? "receives " : "sends ") + lost));
+  private static FaultPlan oneWay(Settings settings, LinkScope scope) {
+    FaultSpec block =
+        FaultSpec.network(new Block(), scope.leaseMillis())
+            .with(settings.get(WAY))
+            .only(settings.get(Effects.MESSAGES));
+    return FaultPlan.of(block, scope.victims(), scope.targets()).onPort(settings.get(Effects.PORT));
+  }
+
+  private static String lostTraffic(Settings settings) {
+    List<MessageType> types = settings.get(Effects.MESSAGES);
+    return (settings.get(WAY) == Direction.IN ? "receives " : "sends ")
+        + (types.isEmpty() ? "nothing" : "no " + Setting.format(types));
   }
 }

@@ -6,11 +6,11 @@ import io.mq.shared.id.NodeId;
 import java.util.List;
 
 /** Faults of processes. Stopped nodes start again when the fault ends. */
-final class ProcessFaults {
+public final class ProcessFaults {
 
   static final int CRASHES = 3;
 
-  static final FaultKind KILL =
+  public static final FaultKind KILL =
       stopping("kill", "Kill nodes with SIGKILL")
           .planner(RandomFault::onProcesses)
           .injector(ProcessFaults::kill)
@@ -23,8 +23,16 @@ final class ProcessFaults {
           .build();
 
   static final FaultKind RESTART =
-      stopping("restart", "Kill nodes with SIGKILL and start them again at once")
+      stopping("restart", "Stop nodes with SIGTERM and start them again")
+          .lasts(0)
           .planner(random -> random.instant(random.processes()))
+          .injector(TERMINATE.injector())
+          .build();
+
+  static final FaultKind LONG_STOP =
+      stopping("long-stop", "Kill nodes and start them again after 65 seconds")
+          .lasts(Outage.LONG_MILLIS)
+          .planner(RandomFault::onProcesses)
           .injector(KILL.injector())
           .build();
 
@@ -34,7 +42,7 @@ final class ProcessFaults {
           .injector(ProcessFaults::crashLoop)
           .build();
 
-  static final FaultKind PAUSE =
+  public static final FaultKind PAUSE =
       FaultKind.named("pause", "Freeze nodes with SIGSTOP")
           .needs(Need.PAUSE)
           .planner(RandomFault::onProcesses)

@@ -29,7 +29,9 @@ public record Setting<T>(
     /** {@code 10%} or {@code 0.1}. */
     RATE,
     BYTES,
-    N
+    N,
+    /** As in a schedule. */
+    WORD
   }
 
   /**
@@ -112,7 +114,7 @@ public record Setting<T>(
   /** Returns the same setting with an {@link Option}, which has the default that it has so far. */
   public Setting<T> withOption(String flag, Unit unit, String description) {
     String byDefault =
-        defaultValue.map(value -> value + (unit == Unit.TIME ? "ms" : "")).orElse(null);
+        defaultValue.map(value -> format(value) + (unit == Unit.TIME ? "ms" : "")).orElse(null);
     return withDivergingOption(flag, unit, byDefault, description);
   }
 

@@ -1,7 +1,5 @@
 package io.mq.ctl.chaos.faults;
 
-import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -40,14 +38,14 @@ public enum Situation {
 
   /** Returns the outages that it cannot do without, the harshest first. */
   public List<Outage> outages() {
-    Outage cut = Outage.plainest(Open.SILENT);
-    Outage kill = Outage.plainest(Open.CLOSED);
-    Outage slow = Outage.plainest(Open.SLOW);
+    Outage cut = Outage.CUT_OFF;
+    Outage kill = Outage.KILL;
+    Outage slow = Outage.SLOW;
     return switch (this) {
       case CUT_LEADER, RANDOM, STALE_LOG, SHORT_LOG, PARTIAL_CUT -> List.of(cut);
       case QUICK_LEADERS, LATE_MESSAGES -> List.of(cut, slow);
-      case BLACKOUT -> List.of(Outage.plainest(Returns.WITH_ONLY_SYNCED));
-      case VOTER_RESTART -> List.of(kill, cut, slow, Outage.plainest(Open.FROZEN));
+      case BLACKOUT -> List.of(Outage.POWER_LOSS);
+      case VOTER_RESTART -> List.of(kill, cut, slow, Outage.PAUSE);
       case OLD_ENTRIES, FAR_BEHIND -> List.of(kill, cut, slow);
       case STAGGERED_STOPS -> List.of(kill);
       case MEMBER_CHANGE -> List.of(kill, cut);
@@ -67,7 +65,7 @@ public enum Situation {
   /** Returns the kinds of its faults. */
   Stream<String> kinds() {
     return Stream.concat(
-        outages().stream().map(it -> it.faults().getFirst().kind()),
+        outages().stream().map(Outage::word),
         Stream.of("membership").filter(_ -> this == MEMBER_CHANGE));
   }
 

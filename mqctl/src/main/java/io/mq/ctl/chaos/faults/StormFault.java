@@ -2,8 +2,8 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.support.ClusterException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,15 +20,25 @@ public final class StormFault {
   /** Seeds its choices. */
   public static final Setting<Long> VARIANT = Setting.number("variant").orElse(1L);
 
+  /** The faults from which the random storm draws its steps, the mildest first. */
+  public static final List<FaultKind> STEP_KINDS =
+      List.of(
+          LinkFaults.DELAY,
+          PartitionFaults.ONE_WAY,
+          PartitionFaults.PARTITION,
+          ProcessFaults.PAUSE,
+          ProcessFaults.KILL,
+          DiskFaults.POWER_LOSS);
+
   /**
    * What the random storm may draw. Power losses need supervisors, so they are not in the default.
    */
-  public static final Setting<List<StepFault>> STEPS =
+  public static final Setting<List<FaultKind>> STEPS =
       Setting.list(
               "steps",
               "some of delay, one-way, partition, pause, kill and power-loss",
-              StepFault::parse)
-          .orElse(List.copyOf(EnumSet.range(StepFault.DELAY, StepFault.KILL)));
+              StormFault::step)
+          .orElse(STEP_KINDS.stream().filter(it -> !it.equals(DiskFaults.POWER_LOSS)).toList());
 
   public static final FaultKind KIND =
       FaultKind.named("storm", "Cause many elections, with faults that follow the leader")
@@ -52,6 +62,14 @@ public final class StormFault {
 
   private StormFault() {}
 
+  /** Returns one of the {@link #STEP_KINDS}, or throws an {@link IllegalArgumentException}. */
+  public static FaultKind step(String name) {
+    return STEP_KINDS.stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .orElseThrow(IllegalArgumentException::new);
+  }
+
   /** Returns the situation of a fault that is a storm. */
   public static Optional<Situation> of(PlannedFault fault) {
     return Optional.of(fault)
@@ -61,7 +79,7 @@ public final class StormFault {
 
   static boolean isToldToStopNodes(PlannedFault fault) {
     return fault.settings().has(STEPS)
-        && fault.settings().get(STEPS).stream().anyMatch(it -> it.outage().stopsNodes());
+        && fault.settings().get(STEPS).stream().anyMatch(it -> it.has(Impact.RESTARTS));
   }
 
   static boolean needs(PlannedFault fault, Need need) {
@@ -70,8 +88,8 @@ public final class StormFault {
             Stream.concat(
                 it.kinds(),
                 fault.settings().get(STEPS).stream()
-                    .filter(step -> it == Situation.RANDOM && step == StepFault.POWER_LOSS)
-                    .map(StepFault::toString)))
+                    .filter(step -> it == Situation.RANDOM && step.equals(DiskFaults.POWER_LOSS))
+                    .map(FaultKind::name)))
         .anyMatch(it -> FaultCatalog.find(it).orElseThrow().needs().contains(need));
   }
 
@@ -79,14 +97,14 @@ public final class StormFault {
    * Returns those steps of a random storm that a system supports and must survive, or else
    * partitions.
    */
-  public static List<StepFault> steps(PlannedFault storm, Traits system) {
+  public static List<FaultKind> steps(PlannedFault storm, Traits system) {
     List<String> supported = new SupportedFaults(system).names();
-    List<StepFault> steps =
+    List<FaultKind> steps =
         storm.settings().get(STEPS).stream()
             .filter(it -> supported.contains(it.toString()))
-            .filter(it -> system.keepsData() || !it.outage().stopsNodes())
+            .filter(it -> system.keepsData() || !it.has(Impact.RESTARTS))
             .toList();
-    return steps.isEmpty() ? List.of(StepFault.PARTITION) : steps;
+    return steps.isEmpty() ? List.of(PartitionFaults.PARTITION) : steps;
   }
 
   /** Returns a sentence if a system cannot get into a situation. */

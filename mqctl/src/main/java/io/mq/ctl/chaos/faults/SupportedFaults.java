@@ -23,7 +23,7 @@ public record SupportedFaults(Traits traits) {
 
   /** Returns the names of the faults that the system supports. */
   public List<String> names() {
-    return FaultCatalog.scheduled().stream().filter(this::supports).map(FaultKind::name).toList();
+    return FaultCatalog.all().stream().filter(this::supports).map(FaultKind::name).toList();
   }
 
   /**
@@ -50,13 +50,18 @@ public record SupportedFaults(Traits traits) {
     if (known.isEmpty() && !meant.isEmpty() && meant.stream().noneMatch(this::supports)) {
       problem += ", and " + doesNotWork(meant.getFirst().name(), meant.getFirst());
     }
-    List<String> near = FaultWords.suggestions(typed, this::supports);
+    List<String> near = FaultWords.suggestions(typed, this::isWorthSuggesting);
     if (!near.isEmpty()) {
       return problem + Suggestions.ending(near);
     }
     return meant.isEmpty() && !words.isEmpty()
         ? problem + "; a run ends each of its faults by itself."
         : problem + "; see mqctl help faults.";
+  }
+
+  /** A name that has changed its meaning would only lead to the next refusal. */
+  private boolean isWorthSuggesting(FaultKind kind) {
+    return supports(kind) && FormerMeaning.of(kind.name(), this::traits).isEmpty();
   }
 
   private String doesNotWork(String name, FaultKind kind) {
@@ -92,7 +97,7 @@ public record SupportedFaults(Traits traits) {
         requireSelectable(fault);
       }
       if (MachineFaults.alsoMoves(fault)) {
-        var _ = named(Outage.plainest(OutagePart.Returns.AT_NEW_ADDRESS).word());
+        var _ = named(Outage.NEW_ADDRESS.word());
       }
       if (MemberFaults.addsNode(fault) && !traits.isMqnode()) {
         throw ClusterException.usage(fault.describe() + ": " + Members.NO_NEW_NODES + ".");

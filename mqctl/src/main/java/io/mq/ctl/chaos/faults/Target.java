@@ -274,6 +274,11 @@ public final class Target {
     return load.map(clients -> clients.counts().lastDoneNanos()).orElse(0L);
   }
 
+  /** Starts the nodes that a fault has stopped before it failed. */
+  public void startStopped() {
+    start(List.copyOf(stopped));
+  }
+
   /** Starts nodes without waiting for them: the recovery reports those that stay down. */
   void start(List<NodeId> nodes) {
     beforeStart.accept(nodes);

@@ -76,7 +76,7 @@ record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<Strin
                     ? it.sinceNanos()
                     : Long.MAX_VALUE)
             .reduce(exitNanos(node, proof), Math::min);
-    List<FaultSpan> faults = FaultSpan.withoutTwins(facts.spans());
+    List<FaultSpan> faults = facts.spans();
     return faults.stream()
         .mapToLong(FaultSpan::fromNanos)
         .filter(nanos -> nanos <= failedNanos)

@@ -41,7 +41,7 @@ public final class Stories {
     this.verdict = verdict;
     facts = verdict.facts();
     proofs = new ProofEvents(verdict, facts);
-    faults = FaultSpan.withoutTwins(facts.spans());
+    faults = facts.spans();
   }
 
   /**

@@ -17,7 +17,7 @@ public final class EvidenceFile {
   static final String HEADER = "evidence";
 
   /** The form of today's lines. {@link OldEvidence} converts those of lower versions. */
-  static final long VERSION = 3;
+  static final long VERSION = 4;
 
   private EvidenceFile() {}
 
@@ -41,7 +41,7 @@ public final class EvidenceFile {
             throw ClusterException.usage(
                 folder.evidence() + " was written by a later release; check it with that one.");
           }
-        } else if (version == VERSION || old.convert(line)) {
+        } else if (version == VERSION || old.convert(line, version)) {
           evidence.add(line);
         }
       } catch (JsonException e) {

@@ -17,10 +17,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Converts the lines of evidence that releases up to 0.11.0 have written into today's form. Up to
+ * Converts the lines of evidence that releases up to 0.12.0 have written into today's form. Up to
  * 0.10.0, a sentence was saved only as plain text. Nothing else may depend on this pattern.
  */
 final class OldEvidence {
+
+  /** The version that 0.12.0 wrote, whose texts have today's form. */
+  private static final long OF_0_12 = 3;
 
   private static final Pattern SUBJECT = Pattern.compile("(?s)(n[0-9]+) (.*)");
 
@@ -38,7 +41,30 @@ final class OldEvidence {
   private final Map<String, String> names = new HashMap<>();
 
   /** Adds what a line lacks. Returns false if the line is to be left out. */
-  boolean convert(JsonObject line) throws JsonException {
+  boolean convert(JsonObject line, long version) throws JsonException {
+    convertFaults(line);
+    return version >= OF_0_12 || convertTexts(line);
+  }
+
+  /** The fault {@code restart} was a kill, and the record of a beginning had no number. */
+  private static void convertFaults(JsonObject line) throws JsonException {
+    Map<String, Object> fields = line.fields();
+    switch (line.text(Evidence.TYPE)) {
+      case "fault-injected" ->
+          fields.put(Evidence.TYPE, Evidence.typeOf(OldFaults.OldFaultDetails.class));
+      case "fault-outcome", "fault-begun" -> fields.replace("name", "restart", "kill");
+      case "plan" -> {
+        if (fields.get("faults") instanceof List<?> kinds) {
+          fields.put(
+              "faults",
+              kinds.stream().map(it -> "restart".equals(it) ? "kill" : it).distinct().toList());
+        }
+      }
+      default -> {}
+    }
+  }
+
+  private boolean convertTexts(JsonObject line) throws JsonException {
     Map<String, Object> fields = line.fields();
     rename(line, TEXTS.getOrDefault(line.text(Evidence.TYPE), List.of()));
     switch (line.text(Evidence.TYPE)) {

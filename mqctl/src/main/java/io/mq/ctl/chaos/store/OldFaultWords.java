@@ -1,9 +1,6 @@
 package io.mq.ctl.chaos.store;
 
-import io.mq.ctl.chaos.events.Cued;
-import io.mq.ctl.chaos.events.FaultInjected;
 import io.mq.ctl.chaos.faults.FaultDetails;
-import io.mq.shared.history.HistoryEvent.FaultEvent;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -23,17 +20,6 @@ final class OldFaultWords {
               .formatted(NODES));
 
   private OldFaultWords() {}
-
-  static FaultInjected read(FaultEvent event, List<Cued.FaultBegun> cued) {
-    String point =
-        cued.stream()
-            .filter(begun -> begun.time() == event.timeNanos())
-            .map(Cued.FaultBegun::point)
-            .findFirst()
-            .orElse("");
-    return new FaultInjected(
-        event.timeNanos(), details(Objects.requireNonNullElse(event.detail(), "")), point);
-  }
 
   static FaultDetails details(String text) {
     Matcher parts = WORDS.matcher(text);

@@ -37,10 +37,11 @@ public record FaultText(Wording wording) {
     if (series.size() <= Story.MAX_NAMED_FAULTS) {
       return series.stream().map(this::repeated).collect(Collectors.joining(", and then "));
     }
-    List<FaultSpan> all = FaultSpan.withoutTwins(faults);
+
     return "%d faults had been injected (%s)"
         .formatted(
-            all.size(), String.join(", ", all.stream().map(FaultSpan::kind).distinct().toList()));
+            faults.size(),
+            String.join(", ", faults.stream().map(FaultSpan::kind).distinct().toList()));
   }
 
   private String repeated(List<FaultSpan> alike) {
@@ -55,8 +56,9 @@ public record FaultText(Wording wording) {
   public String begin(FaultSpan fault) {
     return switch (fault.catalogName()) {
       case "new-address", "reschedule", "failover" -> nodes(fault) + " went down" + point(fault);
-      case "terminate" -> nodes(fault) + was(fault) + "stopped with SIGTERM" + point(fault);
-      case "delay", "client-delay", "drop", "client-drop" ->
+      case "terminate", "restart" ->
+          nodes(fault) + was(fault) + "stopped with SIGTERM" + point(fault);
+      case "slow", "delay", "client-delay", "drop", "client-drop" ->
           clause(fault) + " (" + detail(fault) + ")";
       default -> clause(fault);
     };
@@ -68,7 +70,8 @@ public record FaultText(Wording wording) {
     String restarted = nodes + was(fault) + "started again";
     return switch (fault.catalogName()) {
       case "pause" -> nodes + was(fault) + "resumed";
-      case "partition", "isolate", "one-way" -> "the cut of " + nodes + " was healed";
+      case "partition", "isolate", "one-way", "cut-off", "long-cut" ->
+          "the cut of " + nodes + " was healed";
       case "new-address", "reschedule", "failover" -> restarted + ", at a new address";
       default ->
           fault.has(Impact.RESTARTS)
@@ -92,8 +95,8 @@ public record FaultText(Wording wording) {
             + (started.isEmpty() ? its(fault) + " callers" : wording.names(started))
             + " started";
     return switch (fault.catalogName()) {
-      case "kill", "restart" -> was + "killed";
-      case "terminate" -> was + "restarted";
+      case "kill", "long-stop" -> was + "killed";
+      case "terminate", "restart" -> was + "restarted";
       case "pause" -> was + "paused";
       case "power-loss" -> " lost power";
       case "vanish" -> " vanished";
@@ -113,13 +116,13 @@ public record FaultText(Wording wording) {
       case "wipe" -> " lost " + its(fault) + " disk";
       case "transfer" -> " took over as leader";
       case "election" -> " started an election";
-      case "partition", "isolate" -> was + cut(fault);
+      case "partition", "isolate", "cut-off", "long-cut" -> was + cut(fault);
       case "one-way" -> was + "cut off in one direction (" + detail(fault) + ")";
       case "bridge" -> " became the only link between two halves of the cluster";
       case "client-cut" -> was + "cut off from the clients";
-      case "delay", "client-delay" -> was + "slow";
+      case "slow", "delay", "client-delay" -> was + "slow";
       case "drop", "client-drop" -> " lost some traffic";
-      case "reset", "lost-reply" ->
+      case "reset", "long-reset", "link-reset", "lost-reply" ->
           fault.point().isEmpty()
               ? " had " + its(fault) + " connections reset"
               : " had one connection reset";
@@ -139,7 +142,7 @@ public record FaultText(Wording wording) {
     if (groups.size() == 2) {
       return "cut off from " + wording.names(groups.getLast());
     }
-    boolean areApart = fault.catalogName().equals("isolate") && fault.victims().size() > 1;
+    boolean areApart = !fault.catalogName().equals("partition") && fault.victims().size() > 1;
     return areApart ? "cut off from each other and the rest" : "cut off";
   }
 

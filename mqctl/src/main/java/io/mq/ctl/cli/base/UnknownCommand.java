@@ -122,12 +122,12 @@ public final class UnknownCommand {
     }
     String name = FaultWords.fault(word).orElseThrow();
     if (name.equals("block")) {
-      return name; // In a schedule it stands for isolate, but it is also a command.
+      return name; // The command is shorter than fault add block.
     }
     FaultKind kind = FaultNames.find(name).orElseThrow();
-    boolean canBeAdded = kind.effect().isPresent() || kind.damage().isPresent();
+
     return FaultNames.ownCommand(kind.name())
-        .orElse((canBeAdded ? "fault add " : "chaos run --faults ") + kind.name());
+        .orElse((FaultNames.isAdded(kind) ? "fault add " : "chaos run --faults ") + kind.name());
   }
 
   private List<String> synonyms(String word) {

@@ -10,7 +10,7 @@ import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
-import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.FormerMeaning;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.Workload;
@@ -129,7 +129,7 @@ final class ChaosRunCommand extends JudgingCommand implements Destructive {
   /** The values of --faults, for completion. */
   static final class Kinds extends ArrayList<String> {
     Kinds() {
-      super(FaultCatalog.scheduled().stream().map(FaultKind::name).toList());
+      super(FaultCatalog.all().stream().map(FaultKind::name).toList());
     }
   }
 
@@ -187,11 +187,12 @@ final class ChaosRunCommand extends JudgingCommand implements Destructive {
     choices.minimum = Optional.ofNullable(minimum);
     choices.faults =
         Optional.ofNullable(faults).map(kinds -> kinds.equals(List.of("none")) ? List.of() : kinds);
-    choices.faults.orElse(List.of()).stream()
-        .map(name -> FaultNames.meaning(name).remark())
-        .filter(remark -> !remark.isEmpty())
-        .distinct()
-        .forEach(this::note);
+    for (String kind : choices.faults.orElse(List.of())) {
+      Optional<FormerMeaning> former = FormerMeaning.of(kind, () -> traits(choices));
+      if (former.isPresent()) {
+        throw ClusterException.usage("--faults: " + former.get().advice() + ".");
+      }
+    }
     choices.intervalMillis = Optional.ofNullable(interval).map(TimeSpan::millis);
     choices.longestMillis = Optional.ofNullable(longest).map(TimeSpan::millis);
     choices.durationMillis = Optional.ofNullable(duration).map(TimeSpan::millis);

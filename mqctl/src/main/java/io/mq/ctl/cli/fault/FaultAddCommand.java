@@ -4,22 +4,24 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.FaultNames;
-import io.mq.ctl.chaos.faults.Setting;
-import io.mq.ctl.chaos.faults.Setting.Unit;
+import io.mq.ctl.chaos.faults.LinkScope;
+import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
+import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.NodeSelector;
-import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Faults;
 import io.mq.ctl.cluster.fault.Link;
 import io.mq.ctl.cluster.fault.ProgramDisks;
 import io.mq.ctl.cluster.fault.Shape;
+import io.mq.ctl.cluster.host.Containers;
+import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.os.disk.FileDamage;
 import io.mq.ctl.support.ClusterException;
@@ -31,9 +33,7 @@ import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
@@ -44,7 +44,6 @@ import java.util.random.RandomGenerator;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -57,24 +56,27 @@ import picocli.CommandLine.Parameters;
       "  mqctl fault add delay --delay 200ms --from leader --types append --for 30s",
       "  mqctl fault add block --from n1 --to n2,n3",
       "  mqctl fault add drop --rate 20%% --shape bridge",
-      "  mqctl fault add disk-slow leader --delay 500ms"
+      "  mqctl fault add disk-slow leader --delay 500ms",
+      "  mqctl fault add failover db --for 30s"
     })
 final class FaultAddCommand extends CommandGroup {
 
-  /** Creates the command with a subcommand for each fault that has an effect or damages files. */
+  /** Creates the command with a subcommand for each fault that has no command of its own. */
   static CommandLine create() {
     CommandLine add = new CommandLine(new FaultAddCommand());
-    for (FaultKind kind : FaultCatalog.all()) {
-      if (kind.effect().isPresent()) {
-        add.addSubcommand(kind.name(), spec(kind, command(kind)));
-      } else if (kind.damage().isPresent()) {
-        add.addSubcommand(kind.name(), spec(kind, new OnFiles(kind)));
-      }
-    }
+    FaultCatalog.all().stream()
+        .filter(FaultNames::isAdded)
+        .forEach(kind -> add.addSubcommand(kind.name(), spec(kind, command(kind))));
     return add;
   }
 
-  private static Add command(FaultKind kind) {
+  private static BaseCommand command(FaultKind kind) {
+    if (kind.wiring().isPresent()) {
+      return new OnLinksOfNodes(kind);
+    }
+    if (kind.effect().isEmpty()) {
+      return kind.damage().isPresent() ? new OnFiles(kind) : new HoldingCommand(kind);
+    }
     if (kind.has(Impact.CLIENT_LINKS)) {
       return new OnClientLinks(kind);
     }
@@ -84,54 +86,13 @@ final class FaultAddCommand extends CommandGroup {
   private static CommandSpec spec(FaultKind kind, Object command) {
     CommandSpec spec = CommandSpec.forAnnotatedObject(command).name(kind.name());
     List<String> description = new ArrayList<>(List.of(spec.usageMessage().description()));
-    description.addFirst(escaped(kind.summary()));
+    description.addFirst(FaultOptions.escaped(kind.summary()));
     spec.usageMessage()
         .description(description.toArray(String[]::new))
-        .footer("  mqctl fault add " + kind + " " + escaped(kind.example()));
-    // A name with a duration of its own would promise what this command does not do.
-    spec.aliases(
-        FaultNames.others(kind).stream()
-            .filter(name -> FaultNames.meaning(name).forMillis() == 0)
-            .toArray(String[]::new));
-    kind.settings()
-        .forEach(setting -> setting.option().ifPresent(own -> spec.addOption(option(own))));
+        .footer("  mqctl fault add " + kind + " " + FaultOptions.escaped(kind.example()));
+    spec.aliases(FaultNames.others(kind).toArray(String[]::new));
+    FaultOptions.add(kind, spec);
     return spec;
-  }
-
-  private static OptionSpec option(Setting.Option option) {
-    boolean isRequired = option.defaultValue() == null;
-    return OptionSpec.builder(option.name())
-        .type(String.class)
-        .paramLabel(option.unit().name())
-        .required(isRequired)
-        .defaultValue(option.defaultValue())
-        .description(
-            escaped(option.description()) + (isRequired ? "" : " (default: ${DEFAULT-VALUE})"))
-        .build();
-  }
-
-  /** Help texts are format strings for picocli. */
-  private static String escaped(String text) {
-    return text.replace("%", "%%");
-  }
-
-  /** Returns the value of an option in the unit of its setting. */
-  private static Object parse(Setting.Option option, String text) throws ConfigException {
-    try {
-      return switch (option.unit()) {
-        case TIME ->
-            text.startsWith("-")
-                ? -Durations.parseMillis(text.substring(1))
-                : Durations.parseMillis(text);
-        case BYTES, N -> Long.parseLong(text);
-        case RATE -> Setting.parseShare(text);
-      };
-    } catch (NumberFormatException e) {
-      String expected = option.unit() == Unit.RATE ? "a rate such as 10% or 0.1" : "a whole number";
-      throw new ConfigException(option.name() + " must be " + expected + "; got \"" + text + "\"");
-    } catch (ConfigException e) {
-      throw new ConfigException(option.name() + ": " + e.getMessage());
-    }
   }
 
   /** The options that all kinds of faults have. */
@@ -150,19 +111,7 @@ final class FaultAddCommand extends CommandGroup {
     }
 
     final Effect effect() throws ConfigException {
-      Map<String, String> written = new LinkedHashMap<>();
-      for (Setting<?> setting : kind.settings()) {
-        if (setting.option().isPresent()) {
-          Setting.Option option = setting.option().get();
-          String text = spec.findOption(option.name()).getValue();
-          written.put(setting.name(), parse(option, text).toString());
-        }
-      }
-      try {
-        return kind.effect().orElseThrow().apply(kind.read(written));
-      } catch (IllegalArgumentException e) {
-        throw new ConfigException(e.getMessage());
-      }
+      return kind.effect().orElseThrow().apply(FaultOptions.read(kind, spec));
     }
 
     /** Returns a selector that picks no node that has such a fault already. */
@@ -173,6 +122,41 @@ final class FaultAddCommand extends CommandGroup {
     final FaultPlan.Options options(Set<MessageType> messages) {
       OptionalLong seeds = seed == null ? OptionalLong.empty() : OptionalLong.of(seed);
       return new FaultPlan.Options(messages, seeds, duration().millis());
+    }
+  }
+
+  /** A fault of all links of some nodes. */
+  @Command
+  private static final class OnLinksOfNodes extends InjectingCommand {
+
+    private final FaultKind kind;
+
+    @Parameters(arity = "1..*", paramLabel = "NODE", description = NodesCommand.SELECTORS)
+    List<String> nodes;
+
+    OnLinksOfNodes(FaultKind kind) {
+      this.kind = kind;
+    }
+
+    @Override
+    TimeSpan usualTime() {
+      return FaultOptions.usualTime(kind);
+    }
+
+    @Override
+    protected ExitCode run() throws ConfigException {
+      Settings settings = FaultOptions.read(kind, spec);
+      Cluster cluster = cluster();
+      List<NodeId> selected = connected(cluster).resolve(nodes);
+      ClusterState state = cluster.state();
+      LinkScope scope =
+          new LinkScope(
+              selected, Containers.targets(state), state.isSandboxed(), duration().millis());
+      FaultPlan plan = kind.wiring().orElseThrow().plan(settings, scope);
+      if (plan.specs().isEmpty()) {
+        throw ClusterException.usage(kind + " needs a second node, or a sandbox.");
+      }
+      return inject(cluster, plan, "Injected " + kind + " on " + names(selected));
     }
   }
 

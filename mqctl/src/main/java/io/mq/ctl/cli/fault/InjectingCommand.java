@@ -15,18 +15,25 @@ import picocli.CommandLine.Option;
 /** Base class of commands that inject a fault. */
 abstract class InjectingCommand extends BaseCommand {
 
-  @Option(
-      names = "--for",
-      paramLabel = "TIME",
-      description = "End the fault after this time (default: 10m, maximum: 60m)")
+  static final String FOR =
+      "End the fault after this time (default: 10m, maximum: 168h, or 60m if the cluster is not"
+          + " local)";
+
+  @Option(names = "--for", paramLabel = "TIME", description = FOR)
   TimeSpan time;
 
   /** The other name of {@code --for}. The help leaves it out, because a lease is of a message. */
   @Option(names = "--lease", hidden = true, paramLabel = "TIME", description = "The same as --for")
-  TimeSpan lease = TimeSpan.parse("10m");
+  TimeSpan lease;
 
   final TimeSpan duration() {
-    return (time == null ? lease : time).ofFault();
+    TimeSpan given = time == null ? lease : time;
+    return given == null ? usualTime() : given.ofFault();
+  }
+
+  /** Returns how long the fault lasts without {@code --for}. */
+  TimeSpan usualTime() {
+    return TimeSpan.parse("10m");
   }
 
   /** A node injects its faults itself, so it must run. */

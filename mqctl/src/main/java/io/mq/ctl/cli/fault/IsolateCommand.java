@@ -1,15 +1,14 @@
 package io.mq.ctl.cli.fault;
 
+import io.mq.ctl.chaos.faults.LinkScope;
+import io.mq.ctl.chaos.faults.PartitionFaults;
+import io.mq.ctl.chaos.faults.Settings;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.fault.FaultPlan;
-import io.mq.ctl.cluster.fault.Link;
-import io.mq.ctl.support.ClusterException;
-import io.mq.shared.fault.Effect.Block;
 import io.mq.shared.id.NodeId;
 import java.util.List;
-import java.util.SortedSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -27,12 +26,9 @@ public final class IsolateCommand extends InjectingCommand {
   protected ExitCode run() {
     Cluster cluster = cluster();
     List<NodeId> selected = connected(cluster).resolve(nodes);
-    SortedSet<Link> links = Link.between(selected, cluster.state().nodeIds(), true);
-    if (links.isEmpty()) {
-      throw ClusterException.usage("a cluster of one node has no links to cut.");
-    }
-    FaultPlan plan =
-        FaultPlan.ofLinks(new Block(), links, FaultPlan.Options.lease(duration().millis()));
+    LinkScope scope =
+        new LinkScope(selected, cluster.state().nodeIds(), false, duration().millis());
+    FaultPlan plan = PartitionFaults.ISOLATE.wiring().orElseThrow().plan(Settings.NONE, scope);
     return inject(cluster, plan, "Isolated " + names(selected));
   }
 }

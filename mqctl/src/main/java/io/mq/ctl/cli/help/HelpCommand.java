@@ -63,7 +63,7 @@ public final class HelpCommand extends BaseCommand {
     SupportedFaults supported = new SupportedFaults(clusterTraits());
     for (boolean works : List.of(true, false)) {
       out().println(works ? "Faults that work on this cluster:" : "Faults for other clusters:");
-      FaultCatalog.scheduled().stream()
+      FaultCatalog.all().stream()
           .filter(kind -> supported.supports(kind) == works)
           .forEach(kind -> out().printf("  %-17s%s%n", kind.name(), kind.summary()));
       out().println();

@@ -12,7 +12,7 @@ import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.FaultWords;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
@@ -26,7 +26,6 @@ import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.text.Suggestions;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +43,6 @@ import java.util.stream.Stream;
  * @param traits of the system when it is equipped for all faults
  */
 public record Grid(Layout layout, Traits traits) {
-
-  /**
-   * A schedule.
-   *
-   * @param moves for each of its faults, the position of the move that it comes from
-   */
-  record Plan(Schedule schedule, List<Integer> moves) {}
 
   /** Returns the grid of a trial on a temporary cluster. */
   public static Grid of(Trial trial) {
@@ -97,43 +89,20 @@ public record Grid(Layout layout, Traits traits) {
   private static boolean fits(Outage outage, Traits system, int nodes) {
     // Without data on disk, only a minority may stop, and one or two nodes have none.
     boolean mayStop = system.keepsData() || system.nodes() >= 3;
+    // An error of the disk strikes at a point, which needs what a power loss needs.
+    FaultKind kind = (outage.error().isPresent() ? Outage.POWER_LOSS : outage).kind();
+    // A cut leaves the links to spared nodes alone, while other faults meet their traffic, too.
+    boolean hasPeers = (outage.has(Open.SILENT) ? system.nodes() : nodes) > 1;
+    boolean hasLinks = hasPeers || system.carriesClients();
     return (mayStop || !outage.stopsNodes())
         && (nodes > 1 || !outage.needsCallers())
-        && !faults(
-                outage.error().isPresent() ? Outage.plainest(Returns.WITH_ONLY_SYNCED) : outage,
-                system,
-                nodes)
-            .isEmpty();
+        && (hasLinks || !kind.has(Impact.LINKS))
+        && new SupportedFaults(system).supports(kind);
   }
 
-  /**
-   * Returns those faults of an outage that can act in a system with so many nodes, spared or not.
-   */
-  private static List<Outage.Fault> faults(Outage outage, Traits system, int nodes) {
-    List<String> supported = new SupportedFaults(system).names();
-    return outage.faults().stream()
-        .filter(fault -> supported.contains(fault.kind()))
-        .filter(fault -> {
-          FaultKind kind = kind(fault);
-          // A partition never cuts a spared node off, while other faults meet its traffic, too.
-          boolean hasPeers = (fault.kind().equals("isolate") ? system.nodes() : nodes) > 1;
-          return hasPeers || !kind.has(Impact.LINKS) || kind.has(Impact.CLIENT_LINKS);
-        })
-        .toList();
-  }
-
-  /** Returns the name of the first outage that has a fault, or else the word itself. */
-  static String outageWith(String fault) {
-    return Stream.of(Outage.values())
-        .filter(outage ->
-            outage.faults().stream().anyMatch(its -> FaultNames.areSame(its.kind(), fault)))
-        .map(Outage::word)
-        .findFirst()
-        .orElse(fault);
-  }
-
-  private static FaultKind kind(Outage.Fault fault) {
-    return FaultCatalog.find(fault.kind()).orElseThrow();
+  /** Returns the name of a fault's kind, or else the word itself. */
+  static String nameInCatalog(String word) {
+    return FaultNames.find(word).map(FaultKind::name).orElse(word);
   }
 
   /**
@@ -142,7 +111,7 @@ public record Grid(Layout layout, Traits traits) {
    * @throws ClusterException if it names something else, or leaves nothing to try
    */
   public Selection check(Selection typed) {
-    Selection selection = typed.among(layout.targets(), Grid::outageWith);
+    Selection selection = typed.among(layout.targets(), Grid::nameInCatalog);
     Optional<String> mistake =
         selection
             .mistake(layout.targets(), this::advice)
@@ -188,7 +157,7 @@ public record Grid(Layout layout, Traits traits) {
     return Stream.of(Outage.values())
         .filter(it ->
             selection.asksFor(it)
-                || (it == Outage.plainest(Returns.WITH_ONLY_SYNCED)
+                || (it == Outage.POWER_LOSS
                     && layout.targets().stream()
                         .anyMatch(service -> selection.includes(service, it))))
         .flatMap(it -> misfit(it).stream())
@@ -203,7 +172,7 @@ public record Grid(Layout layout, Traits traits) {
     String reason =
         traits
             .offers()
-            .refusal(kind(outage.faults().getFirst()).needs())
+            .refusal(outage.kind().needs())
             .filter(it -> !it.isEmpty())
             .orElse(
                 outage.needsDisk()
@@ -233,7 +202,7 @@ public record Grid(Layout layout, Traits traits) {
   private List<String> nearest(String typed) {
     List<String> fitting =
         layout.targets().stream().flatMap(each -> each.fits().stream()).map(Outage::word).toList();
-    UnaryOperator<String> outage = name -> fitting.contains(name) ? name : outageWith(name);
+    UnaryOperator<String> outage = name -> Outage.including(name).map(Outage::word).orElse(name);
     return FaultWords.suggestions(typed, kind -> fitting.contains(outage.apply(kind.name())))
         .stream()
         .map(outage)
@@ -248,38 +217,30 @@ public record Grid(Layout layout, Traits traits) {
     List<Move> losses =
         layout.targets().stream()
             .filter(each -> isSupervised && each.hasDisk())
-            .map(each ->
-                Move.after(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), each.selector(), 0))
+            .map(each -> Move.after(0, Outage.POWER_LOSS, each.selector(), 0))
             .toList();
-    return plan(losses, 0, 0).schedule();
+    return plan(losses, 0, 0);
   }
 
   /**
-   * Returns an ordinary schedule.
+   * Returns an ordinary schedule, with one fault for each time of each move.
    *
    * @param comebackMillis how long the system may take to serve after each move
    */
-  Plan plan(List<Move> moves, long comebackMillis, long lingerMillis) {
+  Schedule plan(List<Move> moves, long comebackMillis, long lingerMillis) {
     if (moves.isEmpty()) {
-      return new Plan(new Schedule(OptionalLong.of(1), lingerMillis, List.of()), List.of());
+      return new Schedule(OptionalLong.of(1), lingerMillis, List.of());
     }
-    List<PlannedFault> faults = new ArrayList<>();
-    List<Integer> origins = new ArrayList<>();
-    for (int i = 0; i < moves.size(); i++) {
-      for (int time = 0; time < moves.get(i).times(); time++) {
-        List<PlannedFault> own = planned(once(moves.get(i), time));
-        faults.addAll(own);
-        origins.addAll(Collections.nCopies(own.size(), i));
-      }
-    }
+    List<PlannedFault> faults =
+        moves.stream()
+            .flatMap(move -> IntStream.range(0, move.times()).mapToObj(time -> planned(move, time)))
+            .toList();
     long millis =
         moves.stream()
             .mapToLong(move -> move.millis() + comebackMillis(move, comebackMillis))
             .sum();
     long durationMillis = Math.ceilDiv(millis + lingerMillis, 1_000) * 1_000;
-    return new Plan(
-        new Schedule(OptionalLong.of(1), durationMillis, faults, OptionalLong.of(lingerMillis)),
-        origins);
+    return new Schedule(OptionalLong.of(1), durationMillis, faults, OptionalLong.of(lingerMillis));
   }
 
   /**
@@ -291,46 +252,11 @@ public record Grid(Layout layout, Traits traits) {
     return waitsInBetween ? eachMillis * (move.times() + 1) / 2 : eachMillis;
   }
 
-  /** If a point stops coming, the rest of the count has no node, and waits no longer. */
-  private static Move once(Move move, int time) {
+  private static PlannedFault planned(Move move, int time) {
+    // If a point stops coming, the rest of the count has no node, and waits no longer.
     boolean follows = time > 0 && move.aim().isPresent();
-    return new Move(
-        move.outage(),
-        follows ? Move.SAME : move.nodes(),
-        time == 0 ? move.overlaps() : follows && !move.outage().stopsNodes(),
-        move.delayMillis(time),
-        move.aim(),
-        move.forMillis(),
-        move.form(),
-        Optional.empty(),
-        move.storm());
-  }
-
-  private List<PlannedFault> planned(Move move) {
-    if (move.storm().isPresent()) {
-      return List.of(
-          move.storm()
-              .get()
-              .configure(planned(move, new Outage.Fault(StormFault.KIND.name(), Map.of()), true)));
-    }
-    if (move.aim().isPresent()) {
-      return List.of(
-          planned(
-              move,
-              new Outage.Fault(
-                  move.outage().faults().getFirst().kind(), move.aim().get().manner().settings()),
-              true));
-    }
-    List<Outage.Fault> fitting = faults(move.outage(), traits, layout.services().size());
-    return IntStream.range(0, move.isWhole() ? fitting.size() : 1)
-        .mapToObj(i -> planned(move, fitting.get(i), i == 0))
-        .toList();
-  }
-
-  /** All faults of a move begin together and hit one node, even if the leader changes meanwhile. */
-  private PlannedFault planned(Move move, Outage.Fault fault, boolean isFirst) {
-    OptionalLong delay = OptionalLong.of(isFirst ? move.delayMillis() : 0);
-    boolean overlaps = move.overlaps() || !isFirst;
+    boolean overlaps = time == 0 ? move.overlaps() : follows && !move.outage().stopsNodes();
+    OptionalLong delay = OptionalLong.of(move.delayMillis(time));
     Cue cue =
         new Cue(
             overlaps ? OptionalLong.empty() : delay,
@@ -344,24 +270,19 @@ public record Grid(Layout layout, Traits traits) {
                         OptionalLong.of(it.withinMillis()),
                         it.manner().threads().filter(_ -> move.hasThreads()),
                         it.manner().runsOn())));
-    boolean isNamed = layout.services().stream().anyMatch(it -> it.selector().equals(move.nodes()));
-    Map<String, String> settings = new TreeMap<>(fault.settings());
-    if (move.storm().isEmpty() && !move.isWhole() && move.outage().has(Returns.WITH_ONLY_SYNCED)) {
-      // These losses are about the files. Dead connections would only make each of them slow.
-      settings.put("tells", "all");
-    }
-    if (move.form() == Move.Form.PARTIAL) {
-      settings.put("drop", "some");
-    }
-    FaultKind kind = kind(fault);
-    return new PlannedFault(
-        0,
-        Optional.empty(),
-        kind,
-        fault.kind(),
-        isFirst || isNamed ? move.nodes() : Cue.SAME,
-        kind.read(settings),
-        move.forMillis(),
-        cue);
+    Map<String, String> settings = new TreeMap<>(move.settings());
+    move.aim().ifPresent(it -> settings.putAll(it.manner().settings()));
+    FaultKind kind = FaultCatalog.find(move.kind()).orElseThrow();
+    PlannedFault fault =
+        new PlannedFault(
+            0,
+            Optional.empty(),
+            kind,
+            kind.name(),
+            follows ? Move.SAME : move.nodes(),
+            kind.read(settings),
+            move.forMillis(),
+            cue);
+    return move.storm().map(it -> it.configure(fault)).orElse(fault);
   }
 }

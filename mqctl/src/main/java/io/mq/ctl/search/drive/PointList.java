@@ -11,7 +11,6 @@ import io.mq.ctl.chaos.drive.watch.UsualErrors;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Pace;
@@ -64,18 +63,15 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
     }
     List<Move> kills = new ArrayList<>();
     for (Service service : grid.layout().targets()) {
-      if (service.fits().contains(Outage.plainest(Open.CLOSED))) {
+      if (service.fits().contains(Outage.KILL)) {
         kills.add(
             Move.after(
-                kills.isEmpty() ? millis : Pace.SETTLE_MILLIS,
-                Outage.plainest(Open.CLOSED),
-                service.selector(),
-                0));
+                kills.isEmpty() ? millis : Pace.SETTLE_MILLIS, Outage.KILL, service.selector(), 0));
       }
     }
     long comebackMillis = draft.limits().patience().recoveryMillis();
     Schedule schedule =
-        grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : Pace.SETTLE_MILLIS).schedule();
+        grid.plan(kills, comebackMillis, kills.isEmpty() ? millis : Pace.SETTLE_MILLIS);
     try (Testbed testbed = launcher.open(draft.with(grid.equipment(true)), log)) {
       Use use = new Use(true, false, 0, false, new UsualErrors(), Optional.empty(), false);
       return read(testbed.run(draft.with(schedule), use, log), grid);

@@ -44,7 +44,6 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +66,7 @@ public final class Reading {
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
-  private final List<Integer> origins;
+
   private final Optional<Pace> pace;
   private final List<Operation> tests;
   private final Result.Faults faults;
@@ -77,17 +76,11 @@ public final class Reading {
   /**
    * Takes a run of some moves.
    *
-   * @param origins for each fault of its schedule, the position of its move
    * @param pace empty before the first run has passed
    * @param lostMillis in which mqctl did not get a processor
    */
   public Reading(
-      RunResult result,
-      Layout layout,
-      Task.Script script,
-      List<Integer> origins,
-      Optional<Pace> pace,
-      long lostMillis)
+      RunResult result, Layout layout, Task.Script script, Optional<Pace> pace, long lostMillis)
       throws IOException {
 
     RunVerdict judged = result.verdict().without(Rules.MISSED_FAULT, Rules.UNEXPLAINED_FAILURE);
@@ -106,8 +99,8 @@ public final class Reading {
     this.pace = pace;
     this.lostMillis = lostMillis;
     this.tests = facts.operations().stream().filter(TestsWorkload.TEST::is).toList();
-    this.origins = origins;
-    this.faults = faults();
+
+    this.faults = faults(script);
     this.outcome = moves.isEmpty() ? withoutFaults() : afterFaults();
   }
 
@@ -198,13 +191,12 @@ public final class Reading {
         : tests.stream().filter(Phase.BEFORE::has).mapToLong(Operation::endNanos).max().orElse(0);
   }
 
-  /**
-   * A move with several faults has begun with the first of them that did, and missed if none did.
-   */
-  private Result.Faults faults() {
+  /** A move that strikes several times has begun with the first of them. */
+  private Result.Faults faults(Task.Script script) {
+    List<FaultBegun> all = facts.evidence().all(FaultBegun.class);
     Map<Integer, FaultBegun> begun = new LinkedHashMap<>();
-    for (FaultBegun it : facts.evidence().all(FaultBegun.class)) {
-      int move = origins.get(it.index());
+    for (FaultBegun it : all) {
+      int move = script.moveOf(it.index());
       begun.putIfAbsent(
           move,
           new FaultBegun(
@@ -213,26 +205,16 @@ public final class Reading {
     List<FaultMissed> missed =
         facts.evidence().all(FaultMissed.class).stream()
             .map(it ->
-                new FaultMissed(it.time(), origins.get(it.index()), it.wasArmed(), it.reason()))
-            .filter(it ->
-                !moves.get(it.index()).isWhole()
-                    || timesBegun(it.index()) < moves.get(it.index()).times())
+                new FaultMissed(it.time(), script.moveOf(it.index()), it.wasArmed(), it.reason()))
             .toList();
+    List<FaultBegun> firsts = List.copyOf(begun.values());
+    long timesOfLast =
+        all.stream().filter(it -> script.moveOf(it.index()) == firsts.getLast().index()).count();
     return new Result.Faults(
-        List.copyOf(begun.values()),
+        firsts,
         missed,
         facts.faults().stream().anyMatch(FaultOutcome::hasActed),
-        begun.isEmpty() ? 0 : (int) timesBegun(List.copyOf(begun.keySet()).getLast()));
-  }
-
-  /** Each time of a move has the same number of faults, of which the first counts. */
-  private long timesBegun(int move) {
-    int each = Collections.frequency(origins, move) / moves.get(move).times();
-    return facts.evidence().all(FaultBegun.class).stream()
-        .filter(it -> origins.get(it.index()) == move)
-        .map(it -> (it.index() - origins.indexOf(move)) / each)
-        .distinct()
-        .count();
+        (int) timesOfLast);
   }
 
   /**

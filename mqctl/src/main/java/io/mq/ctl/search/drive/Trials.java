@@ -221,8 +221,8 @@ public final class Trials {
       Habits habits,
       Consumer<Reading> seen)
       throws IOException, InterruptedException {
-    Grid.Plan plan = grid.plan(script.moves(), script.comebackMillis(), script.lingerMillis());
-    Trial trial = trial(plan.schedule(), name.replaceAll("[^\\w.-]", "_"), script, habits);
+    Schedule schedule = grid.plan(script.moves(), script.comebackMillis(), script.lingerMillis());
+    Trial trial = trial(schedule, name.replaceAll("[^\\w.-]", "_"), script, habits);
 
     RunResult result;
     long lostMillis;
@@ -244,8 +244,7 @@ public final class Trials {
     if (!FaultTrail.of(result.verdict()).isEmpty() && script.keepsData()) {
       keptData.incrementAndGet();
     }
-    Reading reading =
-        new Reading(result, grid.layout(), script, plan.moves(), habits.pace(), lostMillis);
+    Reading reading = new Reading(result, grid.layout(), script, habits.pace(), lostMillis);
     seen.accept(reading);
     if (isStopped) {
       throw new InterruptedException();

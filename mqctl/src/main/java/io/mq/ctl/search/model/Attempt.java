@@ -187,7 +187,7 @@ public record Attempt(
   /** Returns the name of some plain outages in a row, such as {@code long kill db, isolate web}. */
   public static String sequence(Share share, List<Move> moves, UnaryOperator<String> names) {
     return moves.stream()
-        .map(move -> move.outage().faults().getFirst().kind() + " " + names.apply(move.nodes()))
+        .map(move -> move.kind() + " " + names.apply(move.nodes()))
         .collect(Collectors.joining(", ", share != Share.RECOVERY ? "long " : "", ""));
   }
 

@@ -4,51 +4,48 @@ import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
-import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.os.point.Point;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
  * One outage in a trial. It follows those before it, and has no time of its own, so lists of moves
  * can be joined and cut.
  *
+ * @param outage by which {@code --only} and {@code --skip} select it
+ * @param kind the fault of the catalog that it injects: its outage, a part of that, or a storm
+ * @param settings of that fault
  * @param nodes selectors, as in a schedule
  * @param overlaps whether it waits only until the moves before it have begun
  * @param delayMillis how long it waits after that
  * @param aim empty for a move that does not wait for a point
+ * @param isProlonged whether it lasts longer than its outage, to outlast the timeouts of clients
  * @param count see {@link #times}; absent for once
  * @param storm present if it is a series of faults, of which its outage is the harshest
  */
 public record Move(
     Outage outage,
+    String kind,
+    Map<String, String> settings,
     String nodes,
     boolean overlaps,
     long delayMillis,
     Optional<Aim> aim,
     long forMillis,
-    Form form,
+    boolean isProlonged,
     Optional<Integer> count,
     Optional<Storm> storm) {
 
   public static final String SAME = Cue.SAME;
   public static final String OTHERS = Cue.OTHERS;
 
-  /** How much of its outage a move does. */
-  public enum Form {
-    /** The first of its faults. */
-    PLAIN,
-    /** All its faults, as in a cell of the table. */
-    WHOLE,
-    /** The same, for longer than the timeouts of most clients. */
-    LONG,
-    /** A power loss that keeps a part of what was not synced. */
-    PARTIAL
-  }
+  /** Closes the connections of a node that loses power, as a kill does. */
+  private static final Map.Entry<String, String> TELLS_ALL = Map.entry("tells", "all");
 
   /**
    * A pattern of points, the occurrence to strike at, what must be unsynced there, and how long to
@@ -75,37 +72,54 @@ public record Move(
     }
   }
 
-  /** Returns a move that begins some time after the system has served again. */
+  /** Returns the outage of a cell, which begins some time after the system has served again. */
+  public static Move ofCell(long delayMillis, Outage outage, String nodes, long forMillis) {
+    Move move = plain(outage, nodes, false, delayMillis, forMillis, Optional.empty());
+    // The tests are told, since a test that waits for ever is no fault of the system.
+    return outage.endsInSilence() ? move.with("tells", "clients") : move;
+  }
+
+  /** Returns another move that begins some time after the system has served again. */
   public static Move after(long delayMillis, Outage outage, String nodes, long forMillis) {
-    return plain(outage, nodes, false, delayMillis, forMillis, Optional.empty());
+    return plain(outage, nodes, false, delayMillis, forMillis, Optional.empty()).endingQuickly();
   }
 
   /** Returns a move that begins some time after the one before it has begun. */
   public static Move during(long delayMillis, Outage outage, String nodes, long forMillis) {
-    return plain(outage, nodes, true, delayMillis, forMillis, Optional.empty());
+    return plain(outage, nodes, true, delayMillis, forMillis, Optional.empty()).endingQuickly();
+  }
+
+  /** Such a power loss is about the files. Dead connections would only make each of them slow. */
+  private Move endingQuickly() {
+    return outage == Outage.POWER_LOSS ? with(TELLS_ALL.getKey(), TELLS_ALL.getValue()) : this;
   }
 
   /**
    * The settings of a storm.
    *
-   * @param steps present for the random storm
+   * @param steps the kinds of its faults, the mildest first; present for the random storm
    */
-  public record Storm(Situation situation, long variant, Optional<List<StepFault>> steps) {
+  public record Storm(Situation situation, long variant, Optional<List<String>> steps) {
 
     /** Returns the entry of a schedule with these settings. */
     public PlannedFault configure(PlannedFault storm) {
       PlannedFault fault =
           storm.with(StormFault.SITUATION, situation).with(StormFault.VARIANT, variant);
-      return steps.map(it -> fault.with(StormFault.STEPS, it)).orElse(fault);
+      return steps
+          .map(it -> fault.with(StormFault.STEPS, it.stream().map(StormFault::step).toList()))
+          .orElse(fault);
     }
 
     private Outage harshest() {
-      return steps.map(it -> Collections.max(it).outage()).orElse(situation.outages().getFirst());
+      return steps
+          .flatMap(it -> Outage.including(it.getLast()))
+          .orElse(situation.outages().getFirst());
     }
   }
 
   public static Move of(Storm storm, long forMillis) {
-    return plain(storm.harshest(), "all", false, Pace.SETTLE_MILLIS, forMillis, Optional.of(storm));
+    return plain(storm.harshest(), "all", false, Pace.SETTLE_MILLIS, forMillis, Optional.of(storm))
+        .injecting(StormFault.KIND.name());
   }
 
   private static Move plain(
@@ -117,32 +131,99 @@ public record Move(
       Optional<Storm> storm) {
     return new Move(
         outage,
+        outage.word(),
+        Map.of(),
         nodes,
         overlaps,
         delayMillis,
         Optional.empty(),
         forMillis,
-        Form.PLAIN,
+        false,
         Optional.empty(),
         storm);
   }
 
   public Move before(Aim other) {
     return new Move(
-        outage, nodes, overlaps, delayMillis, Optional.of(other), forMillis, form, count, storm);
+        outage,
+        kind,
+        settings,
+        nodes,
+        overlaps,
+        delayMillis,
+        Optional.of(other),
+        forMillis,
+        isProlonged,
+        count,
+        storm);
   }
 
-  public Move in(Form other) {
-    return new Move(outage, nodes, overlaps, delayMillis, aim, forMillis, other, count, storm);
+  /** Returns the same move with a fault that its outage {@link Outage#including includes}. */
+  public Move injecting(String other) {
+    return new Move(
+        outage,
+        other,
+        settings,
+        nodes,
+        overlaps,
+        delayMillis,
+        aim,
+        forMillis,
+        isProlonged,
+        count,
+        storm);
+  }
+
+  public Move with(String setting, String value) {
+    Map<String, String> more = new TreeMap<>(settings);
+    more.put(setting, value);
+    return new Move(
+        outage,
+        kind,
+        more,
+        nodes,
+        overlaps,
+        delayMillis,
+        aim,
+        forMillis,
+        isProlonged,
+        count,
+        storm);
+  }
+
+  public Move prolongedTo(long millis) {
+    return new Move(
+        outage, kind, settings, nodes, overlaps, delayMillis, aim, millis, true, count, storm);
   }
 
   public Move on(String other) {
-    return new Move(outage, other, overlaps, delayMillis, aim, forMillis, form, count, storm);
+    return new Move(
+        outage,
+        kind,
+        settings,
+        other,
+        overlaps,
+        delayMillis,
+        aim,
+        forMillis,
+        isProlonged,
+        count,
+        storm);
   }
 
   public Move times(int other) {
     return new Move(
-        outage, nodes, overlaps, delayMillis, aim, forMillis, form, Optional.of(other), storm);
+        outage,
+        kind,
+        settings,
+        nodes,
+        overlaps,
+        delayMillis,
+        aim,
+        forMillis,
+        isProlonged,
+        Optional.of(other),
+        storm);
   }
 
   /**
@@ -158,9 +239,9 @@ public record Move(
     return delayMillis * (2L * time + 1) / times();
   }
 
-  /** Returns true if it has all faults of its outage. */
+  /** Returns true if it is just what a cell of the table injects. */
   public boolean isWhole() {
-    return form == Form.WHOLE || form == Form.LONG;
+    return aim.isEmpty() && kind.equals(outage.word()) && !settings.entrySet().contains(TELLS_ALL);
   }
 
   /** Returns the same move with a changed aim, if it has one. */
@@ -198,7 +279,7 @@ public record Move(
   /** Returns true if the system gets the longer limit for coming back from it. */
   public boolean isSlowToEnd() {
     // A storm cuts links until a leader is replaced, which can take as long as a long outage.
-    return storm.isPresent() || form == Form.LONG || (form == Form.WHOLE && outage.isSlowToEnd());
+    return storm.isPresent() || isProlonged || (isWhole() && outage.isSlowToEnd());
   }
 
   boolean isRelative() {

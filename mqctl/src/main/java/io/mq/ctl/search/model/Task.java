@@ -52,6 +52,15 @@ public sealed interface Task {
       boolean countsPoints,
       boolean keepsData) {
 
+    /** Returns the position of the move that a fault of its schedule comes from. */
+    public int moveOf(int fault) {
+      int move = 0;
+      for (int left = fault; left >= moves.get(move).times(); move++) {
+        left -= moves.get(move).times();
+      }
+      return move;
+    }
+
     /** Returns a run without faults. */
     public static Script withoutFaults(long millis, long limitMillis, boolean countsPoints) {
       return new Script(List.of(), millis, 0, Optional.empty(), limitMillis, countsPoints, false);

@@ -153,7 +153,7 @@ record AtPoints(Knowledge known, Plan plan) {
             && !plan.isOfDependency(point)
             && point.point().kind() == Point.Kind.MESSAGE
             && (point.isRequest() || point.point().isToClient());
-    Stream<Outage> deployment = Stream.of(Outage.plainest(Open.DRAINED)).filter(_ -> mayDeploy);
+    Stream<Outage> deployment = Stream.of(Outage.RESTART).filter(_ -> mayDeploy);
     return Stream.concat(Outage.at(point.point()).stream(), deployment)
         .filter(outage -> point.hasWay() && (mayPause || !outage.has(Open.FROZEN)))
         .toList();
@@ -202,13 +202,13 @@ record AtPoints(Knowledge known, Plan plan) {
         isSecond
             && slot.outage().has(Returns.WITH_ONLY_SYNCED)
             && point.nodes().size() > 1
-            && plan.mayUseAll(Outage.plainest(Returns.WITH_ONLY_SYNCED));
+            && plan.mayUseAll(Outage.POWER_LOSS);
     if (hitsAll) {
       // Replicas hide a missing sync, unless they lose their power together.
-      moves.add(Move.during(0, Outage.plainest(Returns.WITH_ONLY_SYNCED), Move.OTHERS, 0));
+      moves.add(Move.during(0, Outage.POWER_LOSS, Move.OTHERS, 0));
     }
     // Damage to files shows only at the next start.
-    Stream.of(Outage.plainest(Returns.WITH_ONLY_SYNCED), Outage.plainest(Open.CLOSED))
+    Stream.of(Outage.POWER_LOSS, Outage.KILL)
         .filter(_ -> checksFiles(slot))
         .filter(check -> slot.victims().stream().allMatch(node -> plan.mayUse(node, check)))
         .findFirst()
@@ -271,9 +271,8 @@ record AtPoints(Knowledge known, Plan plan) {
     boolean isPartial =
         slot.outage().has(Returns.WITH_ONLY_SYNCED) && isSecond == (point.stakeBytes() == 0);
     long waitMillis = point.waitMillis() * (times + 1) / 2;
-    return move.before(
-            new Move.Aim(point.point().name(), times, point.stakeBytes(), waitMillis, variant))
-        .in(isPartial ? Move.Form.PARTIAL : Move.Form.PLAIN);
+    return (isPartial ? move.with("drop", "some") : move)
+        .before(new Move.Aim(point.point().name(), times, point.stakeBytes(), waitMillis, variant));
   }
 
   private static FaultVariant secondVariant(Slot slot) {

@@ -2,7 +2,6 @@ package io.mq.ctl.search.plan;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
-import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
@@ -31,9 +30,9 @@ record Sequences(Knowledge known, Plan plan) {
   private static final long RESTART_MILLIS = 4_000;
   private static final int IN_A_ROW = 3;
 
-  private static final Outage CRASH = Outage.plainest(Open.CLOSED);
-  private static final Outage STOP = Outage.plainest(Open.DRAINED);
-  private static final Outage LOSS = Outage.plainest(Returns.WITH_ONLY_SYNCED);
+  private static final Outage CRASH = Outage.KILL;
+  private static final Outage STOP = Outage.RESTART;
+  private static final Outage LOSS = Outage.POWER_LOSS;
 
   List<Attempt> attempts() {
     if (!known.baseline.seeksPoints()) {
@@ -113,7 +112,8 @@ record Sequences(Knowledge known, Plan plan) {
     List<Move> moves = new ArrayList<>(List.of(Move.after(0, CRASH, behind, awayMillis)));
     if (areAll && plan.mayUseAll(STOP)) {
       // Many programs take a snapshot when they stop, and then cannot send their log any more.
-      moves.add(Move.during(awayMillis - RESTART_MILLIS, STOP, Move.OTHERS, 0));
+      moves.add(
+          Move.during(awayMillis - RESTART_MILLIS, STOP, Move.OTHERS, 0).injecting("terminate"));
     }
     return Optional.of(attempt(Share.LONG_OUTAGES, moves, replicas));
   }
@@ -141,8 +141,7 @@ record Sequences(Knowledge known, Plan plan) {
   private List<Move> longOutages(List<String> replicas) {
     List<Move> moves = new ArrayList<>();
     boolean isByRole = replicas.equals(known.targets());
-    for (Outage outage :
-        List.of(CRASH, Outage.plainest(Open.SILENT), Outage.plainest(Open.FROZEN))) {
+    for (Outage outage : List.of(CRASH, Outage.CUT_OFF, Outage.PAUSE)) {
       if (isByRole && plan.mayUseAll(outage)) {
         moves.add(after(outage, "leader", longMillis()));
         moves.add(after(outage, Move.SAME, longMillis()));
@@ -179,7 +178,15 @@ record Sequences(Knowledge known, Plan plan) {
   }
 
   private Move after(Outage outage, String nodes, long forMillis) {
-    return Move.after(known.pace().settleMillis(), outage, nodes, forMillis);
+    Move move = Move.after(known.pace().settleMillis(), outage, nodes, forMillis);
+    // Accepted findings name a sequence by the kinds of its faults, so these must not change.
+    if (outage == STOP) {
+      return move.injecting("terminate");
+    }
+    // A node that clients still reach may take writes that it must give up when it catches up.
+    return outage == Outage.CUT_OFF && known.targets().size() > 1
+        ? move.injecting("isolate")
+        : move;
   }
 
   private long longMillis() {

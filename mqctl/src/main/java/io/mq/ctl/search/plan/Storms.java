@@ -1,16 +1,19 @@
 package io.mq.ctl.search.plan;
 
 import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.faults.DiskFaults;
+import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.faults.PartitionFaults;
+import io.mq.ctl.chaos.faults.ProcessFaults;
 import io.mq.ctl.chaos.faults.Situation;
-import io.mq.ctl.chaos.faults.StepFault;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Plans what breaks consensus: each situation briefly, and then in longer passes with other
@@ -69,11 +72,14 @@ record Storms(Knowledge known) {
   private Attempt random(int pass, int variant) {
     // Power losses need supervisors, which slow the nodes down, so only some variants have them.
     boolean losesPower = variant % 3 == 0 && known.layout.situations().contains(Situation.BLACKOUT);
-    List<StepFault> steps =
-        Stream.of(StepFault.values())
-            .filter(it -> it != StepFault.POWER_LOSS || losesPower)
-            .filter(it -> it != StepFault.KILL || known.layout.keepsData())
-            .filter(it -> it == StepFault.PARTITION || isAllowed(it.outage()))
+    List<String> steps =
+        StormFault.STEP_KINDS.stream()
+            .filter(it -> !it.equals(DiskFaults.POWER_LOSS) || losesPower)
+            .filter(it -> !it.equals(ProcessFaults.KILL) || known.layout.keepsData())
+            .filter(it ->
+                it.equals(PartitionFaults.PARTITION)
+                    || isAllowed(Outage.including(it.name()).orElseThrow()))
+            .map(FaultKind::name)
             .toList();
     return attempt(
         new Move.Storm(Situation.RANDOM, variant, Optional.of(steps)), pass, RANDOM_MILLIS);

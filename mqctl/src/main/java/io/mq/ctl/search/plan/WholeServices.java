@@ -2,7 +2,6 @@ package io.mq.ctl.search.plan;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
-import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
@@ -62,16 +61,16 @@ record WholeServices(Knowledge known, Plan plan) {
         && topology.isCalled(service.node())
         && known.options.outageMillis() == 0
         && longMillis > move.forMillis()) {
-      Move longer = Move.after(move.delayMillis(), outage, move.nodes(), longMillis);
-      return Optional.of(second(first, Share.LONG_CELLS, longer.in(Move.Form.LONG)));
+
+      return Optional.of(second(first, Share.LONG_CELLS, move.prolongedTo(longMillis)));
     }
     boolean isWorker =
         topology.background().contains(service.node())
             && !topology.isCalled(service.node())
             && !topology.unreached().contains(service.node());
-    Move again = Move.after(known.pace().usualMillis() / 2, outage, move.nodes(), 0);
-    return isWorker && outage == Outage.plainest(Open.DRAINED) && known.layout.keepsData()
-        ? Optional.of(second(first, Share.TABLE, again.in(Move.Form.WHOLE).times(DEPLOYMENTS)))
+    Move again = Move.ofCell(known.pace().usualMillis() / 2, outage, move.nodes(), 0);
+    return isWorker && outage == Outage.RESTART && known.layout.keepsData()
+        ? Optional.of(second(first, Share.TABLE, again.times(DEPLOYMENTS)))
         : Optional.empty();
   }
 
@@ -129,7 +128,7 @@ record WholeServices(Knowledge known, Plan plan) {
     Pace pace = known.pace();
     boolean isLong = outage.has(Lasts.OVER_A_MINUTE);
     long forMillis = isLong ? known.options.longMillis() : pace.forMillis();
-    Move move = Move.after(pace.atMillis(), outage, selector, forMillis).in(Move.Form.WHOLE);
+    Move move = Move.ofCell(pace.atMillis(), outage, selector, forMillis);
     // Nothing ever answers on such connections. Many clients then wait for minutes, and confirming
     // that would hold up the search for the application's own bugs.
     boolean mayWaitLong = outage.leavesDeadConnections() && outage.has(Returns.AT_NEW_ADDRESS);

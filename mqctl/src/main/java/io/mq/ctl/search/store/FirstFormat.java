@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Reads, for {@link OldSearch}, a search that release 0.5 has saved. Its cells, points and results
@@ -142,9 +141,7 @@ final class FirstFormat {
       slowestMillis = Math.max(slowestMillis, outcome.backMillis());
     } else if (!isFinal) {
       Pace times = pace.orElseThrow(() -> table.wrong("pace", "an object"));
-      Move move =
-          Move.after(times.atMillis(), outage, service.selector(), times.forMillis())
-              .in(Move.Form.WHOLE);
+      Move move = Move.ofCell(times.atMillis(), outage, service.selector(), times.forMillis());
       Attempt attempt =
           new Attempt(key, "", Share.TABLE, List.of(move), List.of(service.node()), "");
       long controlledMillis = 0;
@@ -272,7 +269,7 @@ final class FirstFormat {
   private static List<JsonObject> moves(List<JsonObject> old) throws JsonException {
     List<JsonObject> moves = new ArrayList<>();
     for (JsonObject move : old) {
-      Move.Form form = move.truth("dropsSome", false) ? Move.Form.PARTIAL : Move.Form.PLAIN;
+      String form = move.truth("dropsSome", false) ? "PARTIAL" : "PLAIN";
       // That release let the other threads run before a kill.
       JsonObject named =
           move.has("aim")
@@ -281,18 +278,14 @@ final class FirstFormat {
                   "aim",
                   changed(move.object("aim"), "manner", FaultVariant.THREADS_RUN.name()).fields())
               : move;
-      moves.add(
-          changed(changed(named, "outage", outage(move, "kind").name()), "form", form.name()));
+      moves.add(changed(changed(named, "outage", outage(move, "kind").name()), "form", form));
+      OldMoves.convert(moves.getLast());
     }
     return moves;
   }
 
   private static Outage outage(JsonObject json, String field) throws JsonException {
-    String kind = json.text(field);
-    return Stream.of(Outage.values())
-        .filter(it -> it.faults().getFirst().kind().equals(kind))
-        .findFirst()
-        .orElseThrow(() -> json.wrong(field, "a fault"));
+    return Outage.including(json.text(field)).orElseThrow(() -> json.wrong(field, "a fault"));
   }
 
   private static JsonObject changed(JsonObject json, String field, Object value) {

@@ -21,11 +21,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Converts the state of a search that a release up to 0.11.0 has saved into today's form. */
+/** Converts the state of a search that a release up to 0.12.0 has saved into today's form. */
 final class OldSearch {
 
   private static final Pattern KEY_AT_POINT =
       Pattern.compile("^[^: ]*:(?<point>.*?)([|]start|[|]long)?[|](?<outage>[a-z-]+)([|].*)?$");
+
+  /** The format of 0.12.0, which differs from today's only in its moves. */
+  private static final int OF_0_12 = 4;
 
   private OldSearch() {}
 
@@ -41,6 +44,10 @@ final class OldSearch {
       return FirstFormat.read(state, layout);
     }
     JsonObject search = state.object("search");
+    OldMoves.convertAll(search.fields());
+    if (state.number("format") == OF_0_12) {
+      return search.as(Saved.class);
+    }
     search.fields().putIfAbsent("observations", Map.of());
     addNotes(search.fields());
     convertOddities(search.object("oddities"));

@@ -66,7 +66,7 @@ public final class SearchFolder implements Closeable {
   private static final int MAX_PROBLEM_CHARS = 400;
 
   /** The form of today's state. {@link OldSearch} converts the lower ones. */
-  private static final int FORMAT = 4;
+  private static final int FORMAT = 5;
 
   /**
    * The contents of {@link #STATE}.

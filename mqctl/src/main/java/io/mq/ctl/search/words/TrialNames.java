@@ -68,7 +68,7 @@ public final class TrialNames {
   /** Returns a suffix such as " 6 times" or " for 65s", for a run with at most so many strikes. */
   public static String manner(Attempt attempt, int strikes) {
     Move move = attempt.mainMove();
-    if (move.form() == Move.Form.LONG) {
+    if (move.isProlonged()) {
       return " for " + Math.ceilDiv(move.forMillis(), 1_000) + "s";
     }
     int times = Math.min(move.times(), strikes);

@@ -1,7 +1,6 @@
 package io.mq.ctl.chaos.faults;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,12 +17,12 @@ class OutageTest {
   }
 
   @Test
-  void a_schedule_knows_each_outage_by_its_name() {
+  void each_outage_is_the_kind_of_its_name_and_lasts_as_long() {
     for (Outage outage : Outage.values()) {
-      assertTrue(FaultNames.find(outage.word()).isPresent(), outage.word());
+      assertEquals(outage.word(), outage.kind().name());
       assertEquals(
           outage.has(OutagePart.Lasts.OVER_A_MINUTE),
-          FaultNames.meaning(outage.word()).forMillis() > 60_000,
+          outage.kind().usualMillis().orElse(0) > 60_000,
           outage.word());
     }
   }

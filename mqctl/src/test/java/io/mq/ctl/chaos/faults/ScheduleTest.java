@@ -53,13 +53,13 @@ class ScheduleTest {
 
   @Test
   void schedule_contains_all_kinds_and_ends_in_time() {
-    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 2_000, 2_000, 80_000);
+    Schedule schedule = ScheduleGenerator.generate(1, KINDS, FIVE, 2_000, 2_000, 100_000);
 
     assertEquals(
         KINDS.stream().sorted().toList(),
         schedule.faults().stream().map(PlannedFault::name).distinct().sorted().toList());
     assertTrue(
-        schedule.faults().stream().allMatch(f -> f.atMillis() >= 2_000 && f.atMillis() < 80_000));
+        schedule.faults().stream().allMatch(f -> f.atMillis() >= 2_000 && f.atMillis() < 100_000));
   }
 
   @Test
@@ -95,7 +95,7 @@ class ScheduleTest {
                     Collectors.mapping(
                         fault -> fault.settings().has(Effects.MESSAGES), Collectors.toList())));
     List<String> network =
-        List.of("one-way", "delay", "drop", "duplicate", "reorder", "bandwidth", "reset");
+        List.of("one-way", "delay", "drop", "duplicate", "reorder", "bandwidth", "link-reset");
     restricted.forEach(
         (kind, each) -> assertEquals(network.contains(kind), each.contains(true), kind));
     network.forEach(kind -> assertTrue(restricted.get(kind).contains(false), kind));

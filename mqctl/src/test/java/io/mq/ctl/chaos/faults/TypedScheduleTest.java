@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.drive.schedule.Schedule;
 import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
+import io.mq.ctl.chaos.drive.system.Need;
+import io.mq.ctl.chaos.drive.system.Offers;
+import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.shared.config.ConfigException;
 import java.io.IOException;
@@ -89,15 +93,54 @@ class TypedScheduleTest {
     assertEquals(List.of(), warnings);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {kind: restart}                                | write kill for SIGKILL, or terminate
+          {kind: restart, before: request GET}           | write kill for SIGKILL, or terminate
+          {kind: cut-off}                                | write isolate
+          {kind: long-cut}                               | write isolate
+          {kind: slow}                                   | write delay
+          {kind: reset}                                  | write link-reset
+          {kind: long-reset}                             | write link-reset
+          {kind: reset, before: request GET, rate: 0.5}  | write link-reset
+          """)
+  void a_name_whose_meaning_has_changed_is_refused_with_its_replacement(
+      String text, String advice) {
+    String message = assertThrows(ConfigException.class, () -> fault(text)).getMessage();
+
+    assertTrue(message.contains(advice) && message.contains("add version: 2"), message);
+  }
+
   @Test
-  void every_name_of_a_search_is_its_first_fault_except_restart_which_says_so()
-      throws ConfigException {
-    for (Outage outage : Outage.values()) {
-      PlannedFault fault = fault("{kind: " + outage.word() + "}");
-      assertEquals(
-          outage == Outage.RESTART ? "restart" : outage.faults().getFirst().kind(), fault.name());
-      assertEquals(outage.has(OutagePart.Lasts.OVER_A_MINUTE) ? 65_000 : 0, fault.forMillis());
-    }
-    assertTrue(warnings.toString().contains(FaultNames.RESTART));
+  void a_name_that_does_what_it_did_needs_no_version(@TempDir Path folder)
+      throws IOException, ConfigException {
+    Path file =
+        Files.writeString(
+            folder.resolve("mine.yaml"),
+            "{duration: 1s, faults: [{kind: cut-off}, {kind: slow}, {kind: long-stop}]}");
+    SupportedFaults withoutSandbox =
+        new SupportedFaults(new Traits(3, Offers.of(Need.NETWORK), true));
+
+    assertEquals(
+        List.of("cut-off", "slow", "long-stop"),
+        names(ScheduleFile.read(file, () -> withoutSandbox, warnings::add)));
+    assertEquals("reset", fault("{kind: reset, before: reply POST}").name());
+  }
+
+  @Test
+  void a_saved_run_keeps_its_meaning(@TempDir Path folder) throws IOException, ConfigException {
+    String faults = "duration: 1s, faults: [{kind: restart}, {kind: reset}]}";
+    Path old = Files.writeString(folder.resolve("old.yaml"), "{" + faults);
+    Path recent = Files.writeString(folder.resolve("new.yaml"), "{version: 2, " + faults);
+
+    assertEquals(List.of("kill", "link-reset"), names(ScheduleFile.readSaved(old, warnings::add)));
+    assertEquals(List.of("restart", "reset"), names(ScheduleFile.readSaved(recent, warnings::add)));
+  }
+
+  private static List<String> names(Schedule schedule) {
+    return schedule.faults().stream().map(PlannedFault::name).toList();
   }
 }

@@ -78,7 +78,7 @@ class RunVerdictTest {
 
   private static FaultOutcome outcome(
       String kind, Optional<FaultEvidence> traffic, List<String> behind) {
-    return new FaultOutcome(40, kind, 1, List.of("n1"), "", traffic, behind, "");
+    return new FaultOutcome(40, kind, 1, List.of("n1"), "", traffic, behind, "", Optional.empty());
   }
 
   /** Writes the evidence of a finished run whose schedule has one kill. */
@@ -386,7 +386,7 @@ class RunVerdictTest {
     String evidence = Files.readString(folder.evidence());
     for (String wrong :
         List.of(
-            evidence.replace("\"evidence\":3", "\"evidence\":4"),
+            evidence.replace("\"evidence\":4", "\"evidence\":5"),
             evidence.replace("\"escape\"", "\"other\""),
             evidence.replace("\"drain\",", "\"drain\""),
             "")) {

@@ -76,7 +76,15 @@ class SymptomTest {
       log.add(new Course.Name(0, "n2", "worker"));
       log.add(
           new FaultOutcome(
-              3_000_000, "kill", 1, List.of("n1"), "", Optional.empty(), List.of(), ""));
+              3_000_000,
+              "kill",
+              1,
+              List.of("n1"),
+              "",
+              Optional.empty(),
+              List.of(),
+              "",
+              Optional.empty()));
       more.accept(log);
       log.add(new Recovery.Healed(6_000_000, new Recovery(1, true, Optional.empty(), false)));
       log.add(new Course.End(9_000_000, 0));

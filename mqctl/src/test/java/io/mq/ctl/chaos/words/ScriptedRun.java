@@ -104,7 +104,8 @@ public final class ScriptedRun {
   ScriptedRun during(String kind, String node, Runnable meanwhile) {
     long op = history.beginFault(step(), kind, "", node);
     evidence.add(
-        new FaultOutcome(now, kind, op, List.of(node), "", Optional.empty(), List.of(), ""));
+        new FaultOutcome(
+            now, kind, op, List.of(node), "", Optional.empty(), List.of(), "", Optional.empty()));
     meanwhile.run();
     history.endFault(step(), op, kind, "ended", node);
     return this;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.DiskEvents;
-import io.mq.ctl.chaos.events.FaultInjected;
 import io.mq.ctl.chaos.faults.FaultDetails;
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.chaos.store.OldFaults;
 import io.mq.ctl.os.disk.DiskError;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.support.finding.Finding;
@@ -219,7 +219,7 @@ class StoryTest {
   void a_kill_at_a_point_is_listed_with_the_power_loss_after_it_and_its_calls_wait_for_verbose()
       throws IOException {
     RunResult result =
-        run.sees(time -> new FaultInjected(2 * time, FaultDetails.of(""), "write log"))
+        run.sees(time -> new OldFaults.OldFaultDetails(2 * time, FaultDetails.of(""), "write log"))
             .during(
                 "kill",
                 "n1",

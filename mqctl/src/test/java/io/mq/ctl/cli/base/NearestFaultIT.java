@@ -46,7 +46,7 @@ class NearestFaultIT {
 
   private static final List<String> BREAKING =
       Stream.concat(
-              FaultCatalog.scheduled().stream()
+              FaultCatalog.all().stream()
                   .flatMap(
                       it -> Stream.concat(Stream.of(it.name()), FaultNames.others(it).stream())),
               words(
@@ -148,7 +148,7 @@ class NearestFaultIT {
   @Test
   void common_words_get_the_command_for_their_fault() {
     assertSuggests("block", "cut n1 n2");
-    assertSuggests("fault add delay", "slow n2 500ms");
+    assertSuggests("fault add slow", "slow n2 500ms");
     assertSuggests("fault add drop", "loss n2 35%");
     assertSuggests("fault add disk-slow", "slow-disk n2");
     assertSuggests("pause", "freeze n1");
@@ -156,7 +156,7 @@ class NearestFaultIT {
     assertSuggests("heal", "uncut n1 n2");
     assertSuggests("partition", "split n1 | n2 n3");
     assertSuggests("kill or chaos crash", "crash n1");
-    assertSuggests("chaos run --faults vanish", "vansh");
+    assertSuggests("fault add vanish", "vansh");
   }
 
   @Test

@@ -111,7 +111,7 @@ class HelpPageTest {
     String lists = mqctl("fault add --help") + mqctl("fault add") + mqctl("help faults") + offered;
 
     assertEquals(offered.stream().distinct().toList(), offered);
-    for (FaultKind kind : FaultCatalog.scheduled()) {
+    for (FaultKind kind : FaultCatalog.all()) {
       assertTrue(lists.contains("\n  " + kind + " "), kind.name());
       FaultNames.others(kind).stream()
           .filter(other -> other.contains("-"))

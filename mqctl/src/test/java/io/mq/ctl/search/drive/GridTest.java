@@ -20,10 +20,12 @@ import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.support.ClusterException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -123,33 +125,25 @@ class GridTest {
   }
 
   @Test
-  void a_service_is_cut_off_from_the_other_services_and_from_the_tests() {
-    Move cell = cell(Outage.CUT_OFF, "db");
-
-    assertEquals(List.of("isolate db", "client-cut db"), faults(grid(3, SANDBOX, true), cell));
-    assertEquals(List.of("client-cut db"), faults(grid(1, SANDBOX, true), cell));
-    assertEquals(List.of("isolate db"), faults(grid(3, PLAIN, true), cell));
+  void a_single_node_is_cut_off_only_where_mqctl_carries_the_traffic_of_the_tests() {
+    assertEquals("db:cut-off", cells(grid(1, SANDBOX, true), "cut-off", ""));
+    assertThrows(ClusterException.class, () -> cells(grid(1, PLAIN, true), "cut-off", ""));
   }
 
   @Test
-  void a_reset_lets_requests_in_so_that_a_waiting_consumer_meets_it() {
-    assertEquals(
-        List.of("reset db {direction=out}", "lost-reply db"),
-        faults(grid(3, SANDBOX, true), cell(Outage.RESET, "db")));
-  }
-
-  @Test
-  void all_faults_of_a_cell_hit_the_node_that_led_when_the_first_began() {
-    Grid.Plan plan =
-        grid(3, SANDBOX, true)
-            .plan(List.of(cell(Outage.CUT_OFF, "leader"), cell(Outage.KILL, "db")), 0, 0);
+  void each_fault_of_a_schedule_is_traced_to_its_move() {
+    List<Move> moves =
+        List.of(
+            Move.ofCell(0, Outage.RESTART, "db", 0).times(2),
+            Move.ofCell(0, Outage.CUT_OFF, "leader", 0));
+    Task.Script script = new Task.Script(moves, 0, 0, Optional.empty(), 0, false, false);
 
     assertEquals(
-        List.of("isolate leader", "client-cut same", "kill db"),
-        plan.schedule().faults().stream()
-            .map(fault -> fault.name() + " " + fault.nodes())
+        List.of("restart db", "restart db", "cut-off leader"),
+        grid(3, SANDBOX, true).plan(moves, 0, 0).faults().stream()
+            .map(PlannedFault::describe)
             .toList());
-    assertEquals(List.of(0, 0, 1), plan.moves());
+    assertEquals(List.of(0, 0, 1), Stream.of(0, 1, 2).map(script::moveOf).toList());
   }
 
   @Test
@@ -160,51 +154,38 @@ class GridTest {
 
   private static String failedSync(FaultVariant manner) {
     Move.Aim aim = new Move.Aim("sync log", 1, 0, 1_000, manner);
-    Move move =
-        new Move(
-            Outage.DISK_FAIL,
-            "db",
-            false,
-            0,
-            Optional.of(aim),
-            50,
-            Move.Form.PLAIN,
-            Optional.empty(),
-            Optional.empty());
+    Move move = Move.after(0, Outage.DISK_FAIL, "db", 50).before(aim);
     return faults(grid(1, SANDBOX, true), move).getFirst();
   }
 
-  private static Move cell(Outage outage, String nodes) {
-    return new Move(
-        outage,
-        nodes,
-        false,
-        100,
-        Optional.empty(),
-        3_000,
-        Move.Form.WHOLE,
-        Optional.empty(),
-        Optional.empty());
-  }
-
   private static List<String> faults(Grid grid, Move move) {
-    return grid.plan(List.of(move), 0, 0).schedule().faults().stream()
-        .map(PlannedFault::describe)
-        .toList();
+    return grid.plan(List.of(move), 0, 0).faults().stream().map(PlannedFault::describe).toList();
   }
 
   @Test
-  void only_and_skip_take_the_names_of_schedules_unless_a_service_has_that_name() {
+  void only_and_skip_take_other_names_of_an_outage_unless_a_service_has_that_name() {
     List<Service> services =
-        List.of(new Service("n1", "delay", "delay", "n1", true, Set.of(), false));
+        List.of(new Service("n1", "full-disk", "full-disk", "n1", true, Set.of(), false));
     Selection typed =
         new Selection(
-            List.of("isolate", "delay", "delay:terminate", "failed-sync before sync *"),
-            List.of("restart", "long-cut", "client-delay"));
+            List.of("full-disk", "full-disk:full-disk", "failed-sync before sync *"),
+            List.of("fail-force"));
+
     assertEquals(
         new Selection(
-            List.of("cut-off", "delay", "delay:restart", "disk-fail before sync *"),
-            List.of("restart", "long-cut", "slow")),
-        typed.among(services, Grid::outageWith));
+            List.of("full-disk", "full-disk:disk-full", "disk-fail before sync *"),
+            List.of("disk-fail")),
+        typed.among(services, Grid::nameInCatalog));
+  }
+
+  @Test
+  void a_fault_that_is_only_a_part_of_an_outage_is_refused_with_that_outage() {
+    Map.of("isolate", "cut-off", "db:delay", "slow", "terminate", "restart")
+        .forEach((typed, outage) -> {
+          String message =
+              assertThrows(ClusterException.class, () -> cells(grid(3, SANDBOX, true), typed, ""))
+                  .getMessage();
+          assertTrue(message.endsWith("did you mean " + outage + "?"), message);
+        });
   }
 }

@@ -110,7 +110,15 @@ public final class ShopTrial {
     long op = recorder.beginFault(nanos(now), kind, "began", fault.victim());
     outcomes.add(
         new FaultOutcome(
-            nanos, kind, op, List.of(fault.victim()), "", Optional.empty(), List.of(), ""));
+            nanos,
+            kind,
+            op,
+            List.of(fault.victim()),
+            "",
+            Optional.empty(),
+            List.of(),
+            "",
+            Optional.empty()));
     do {
       run(services, Phase.DURING, List.of(fault));
       isDecided = last == TestEnd.FAILED && (isTrusted || !awaitsReturn);

@@ -65,11 +65,13 @@ public final class CommandDriver implements Driver {
 
   private final Context run;
   private final TestRun tests;
+  private final boolean carriesClients;
   private long clearedMillis;
 
   private CommandDriver(Context run, TestRun tests) {
     this.run = run;
     this.tests = tests;
+    this.carriesClients = run.site().system().traits().carriesClients();
   }
 
   @Override
@@ -105,6 +107,7 @@ public final class CommandDriver implements Driver {
             ? Long.MAX_VALUE
             : startMillis + TimeUnit.NANOSECONDS.toMillis(span.toNanos()),
         kind.has(Impact.RESTARTS, Impact.RESTARTS_OTHER_PROGRAMS, Impact.CLIENT_LINKS)
+            || (kind.has(Impact.ALL_LINKS) && carriesClients)
             || kind.needs().contains(Need.PAUSE),
         statusOf(kind));
   }

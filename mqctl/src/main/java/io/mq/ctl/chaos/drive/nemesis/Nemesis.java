@@ -384,7 +384,8 @@ public final class Nemesis {
             "",
             Optional.empty(),
             List.of(),
-            ""));
+            "",
+            Optional.empty()));
     agenda.ended(item, clock.millis());
   }
 
@@ -483,7 +484,14 @@ public final class Nemesis {
       }
       String detail = injected.details().describe() + before(point);
       long op = recorder.beginFault(beganNanos, plan.name(), detail, nodes);
-      evidence.add(new FaultInjected(beganNanos, injected.details(), point));
+      evidence.add(
+          new FaultInjected(
+              beganNanos,
+              op,
+              plan.name(),
+              NodeNames.ids(injected.victims()),
+              injected.details(),
+              point));
       boolean isEarly = starting.containsAll(injected.victims());
       target.takeEscape().ifPresent(escape -> escapes.put(op, escape));
       String named = injected.details().describe(target.system().names()::name) + before(point);
@@ -532,6 +540,7 @@ public final class Nemesis {
     String names = target.names(ended.injected().victims());
     target.takeEscape().ifPresent(escape -> escapes.putIfAbsent(ended.op(), escape));
     Optional<FaultEvidence> traffic = ended.injected().evidence().get();
+    long endNanos = clock.nanos();
     boolean wasEarly = ended.wereAllStarting() && traffic.isEmpty();
     FaultOutcome result =
         new FaultOutcome(
@@ -544,10 +553,11 @@ public final class Nemesis {
             wasEarly ? names + " did not serve yet after a restart" : "",
             traffic,
             NodeNames.ids(ended.behind()),
-            escapes.getOrDefault(ended.op(), ""));
+            escapes.getOrDefault(ended.op(), ""),
+            Optional.of(endNanos));
     String end =
         "ended" + problem + result.describeTraffic().map(text -> "; it " + text).orElse("");
-    recorder.endFault(clock.nanos(), ended.op(), plan.name(), end, nodes);
+    recorder.endFault(endNanos, ended.op(), plan.name(), end, nodes);
     if (plan.forMillis() > 0 || !problem.isEmpty()) {
       log.accept(plan.name() + " of " + names + " " + end);
     }

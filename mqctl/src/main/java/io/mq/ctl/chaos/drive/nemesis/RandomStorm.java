@@ -5,7 +5,12 @@ import io.mq.ctl.chaos.drive.nemesis.RandomTry.Hold;
 import io.mq.ctl.chaos.drive.nemesis.RandomTry.Moment;
 import io.mq.ctl.chaos.drive.nemesis.RandomTry.Step;
 import io.mq.ctl.chaos.drive.nemesis.StormSteps.Missed;
-import io.mq.ctl.chaos.faults.StepFault;
+import io.mq.ctl.chaos.faults.DiskFaults;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.LinkFaults;
+import io.mq.ctl.chaos.faults.PartitionFaults;
+import io.mq.ctl.chaos.faults.ProcessFaults;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.shared.fault.Effect;
@@ -35,7 +40,7 @@ final class RandomStorm {
   /** Some faults need not cause an election, so a step waits only for so many election times. */
   private static final int ELECTIONS = 3;
 
-  private record Active(StepFault fault, List<NodeId> nodes, Item item) {}
+  private record Active(FaultKind fault, List<NodeId> nodes, Item item) {}
 
   /** The node that a moment is about, and what was really seen of that moment. */
   private record Occasion(NodeId node, String words) {}
@@ -95,7 +100,7 @@ final class RandomStorm {
     steps.awaitReplicas(leader);
     NodeId sleeper = leader;
     Active pause =
-        new Active(StepFault.PAUSE, List.of(sleeper), steps.begin("pause", List.of(sleeper)));
+        new Active(ProcessFaults.PAUSE, List.of(sleeper), steps.begin("pause", List.of(sleeper)));
     active.add(pause);
     note(pause, "until another leader has acknowledged a write");
     if (awaitLeader()) {
@@ -294,30 +299,36 @@ final class RandomStorm {
           Stream.concat(Stream.of(node), others.stream()).limit((nodes.size() - 1) / 2).toList();
       case ANOTHER -> others.subList(0, 1);
       case ALL_OTHERS -> others;
-      case ALL ->
-          step.fault().isOfProcess() || step.fault() == StepFault.DELAY ? order : List.of(node);
+      case ALL -> isCut(step.fault()) ? List.of(node) : order;
     };
+  }
+
+  private static boolean isCut(FaultKind fault) {
+    return fault.equals(PartitionFaults.PARTITION) || fault.equals(PartitionFaults.ONE_WAY);
   }
 
   private void cut(NodeId node, String purpose) throws Missed {
     active.add(
-        new Active(StepFault.PARTITION, List.of(node), steps.begin("partition", List.of(node))));
+        new Active(
+            PartitionFaults.PARTITION, List.of(node), steps.begin("partition", List.of(node))));
     note(active.getLast(), purpose);
   }
 
-  private Active inject(StepFault fault, List<NodeId> victims, RandomGenerator random)
+  private Active inject(FaultKind fault, List<NodeId> victims, RandomGenerator random)
       throws Missed, InterruptedException {
     // A node that is down or paused cannot take another fault.
-    end(it -> it.fault().isOfProcess() && !Collections.disjoint(it.nodes(), victims));
+    end(it -> !it.fault().has(Impact.LINKS) && !Collections.disjoint(it.nodes(), victims));
     String direction = random.nextBoolean() ? "in" : "out";
-    Item item =
-        switch (fault) {
-          case DELAY ->
-              steps.delay(victims, direction, partOfElection(random.nextDouble(0.5, ELECTIONS)));
-          case ONE_WAY -> steps.begin("one-way", victims, Map.of("direction", direction));
-          case POWER_LOSS -> steps.begin("power-loss", victims, Map.of("tells", "all"));
-          case PARTITION, PAUSE, KILL -> steps.begin(fault.toString(), victims);
-        };
+    Item item;
+    if (fault.equals(LinkFaults.DELAY)) {
+      item = steps.delay(victims, direction, partOfElection(random.nextDouble(0.5, ELECTIONS)));
+    } else if (fault.equals(PartitionFaults.ONE_WAY)) {
+      item = steps.begin(fault.name(), victims, Map.of("direction", direction));
+    } else if (fault.equals(DiskFaults.POWER_LOSS)) {
+      item = steps.begin(fault.name(), victims, Map.of("tells", "all"));
+    } else {
+      item = steps.begin(fault.name(), victims);
+    }
     active.add(new Active(fault, victims, item));
     return active.getLast();
   }
@@ -339,7 +350,7 @@ final class RandomStorm {
     boolean leavesMajority = 2 * fault.nodes().size() < nodes.size();
     if (step.hold() == Hold.BRIEFLY || !leavesMajority) {
       long longest = (step.hold() == Hold.BRIEFLY ? 1 : ELECTIONS) * steps.electionMillis();
-      steps.sleep(fault.fault().outage().stopsNodes() ? 0 : (long) (random.nextDouble() * longest));
+      steps.sleep(fault.fault().has(Impact.RESTARTS) ? 0 : (long) (random.nextDouble() * longest));
       end(fault::equals);
     }
     if (step.hold() != Hold.BRIEFLY && awaitLeader() && step.hold() == Hold.UNTIL_COMMIT) {
@@ -404,7 +415,7 @@ final class RandomStorm {
     active.removeAll(ended);
     ended.forEach(it -> steps.end(it.item()));
     // Some programs report nothing until they have a quorum, and then need the other faults to end.
-    if (ended.stream().anyMatch(it -> it.fault().outage().stopsNodes())
+    if (ended.stream().anyMatch(it -> it.fault().has(Impact.RESTARTS))
         && !steps.areUpSoon(free())) {
       end(_ -> true);
       steps.awaitUp(nodes);

@@ -1,6 +1,9 @@
 package io.mq.ctl.chaos.drive.nemesis;
 
-import io.mq.ctl.chaos.faults.StepFault;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.FaultKind.Impact;
+import io.mq.ctl.chaos.faults.LinkFaults;
+import io.mq.ctl.chaos.faults.PartitionFaults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -69,7 +72,7 @@ record RandomTry(boolean mayDelay, boolean hasSlowLinks, boolean isQuiet, List<S
    * @param seed for its lesser choices, such as a direction
    */
   record Step(
-      Moment moment, StepFault fault, Victims victims, Hold hold, boolean stays, long seed) {}
+      Moment moment, FaultKind fault, Victims victims, Hold hold, boolean stays, long seed) {}
 
   private static final List<Victims> VICTIMS =
       List.of(
@@ -87,16 +90,17 @@ record RandomTry(boolean mayDelay, boolean hasSlowLinks, boolean isQuiet, List<S
    * Enables only a few faults and moments, as in swarm testing, so that those come several times in
    * a row.
    */
-  static RandomTry draw(List<StepFault> allowed, long variant, int round) {
+  static RandomTry draw(List<FaultKind> allowed, long variant, int round) {
     RandomGenerator random = new SplittableRandom(variant * 1_000_003 + round);
     // A storm has time for about three tries, and chance would leave plain cases out. So the first
     // steps take all pairs of a moment and a fault in turn, beginning with a partition.
     long turn = 3 * (variant - 1) + round - 1;
     List<Moment> all = List.of(Moment.values());
     Moment first = all.get(Math.floorMod(turn, all.size()));
-    StepFault opening =
-        allowed.get(Math.floorMod(allowed.indexOf(StepFault.PARTITION) + turn, allowed.size()));
-    List<StepFault> faults = List.of(opening, partner(opening, allowed, random));
+    FaultKind opening =
+        allowed.get(
+            Math.floorMod(allowed.indexOf(PartitionFaults.PARTITION) + turn, allowed.size()));
+    List<FaultKind> faults = List.of(opening, partner(opening, allowed, random));
     List<Moment> moments = List.of(first, oneOf(all, random));
     List<Step> steps = new ArrayList<>();
     steps.add(
@@ -118,8 +122,8 @@ record RandomTry(boolean mayDelay, boolean hasSlowLinks, boolean isQuiet, List<S
               random.nextLong()));
     }
     return new RandomTry(
-        allowed.contains(StepFault.DELAY),
-        random.nextInt(3) == 0 && allowed.contains(StepFault.DELAY),
+        allowed.contains(LinkFaults.DELAY),
+        random.nextInt(3) == 0 && allowed.contains(LinkFaults.DELAY),
         random.nextInt(3) == 0,
         List.copyOf(steps));
   }
@@ -128,11 +132,11 @@ record RandomTry(boolean mayDelay, boolean hasSlowLinks, boolean isQuiet, List<S
    * Faults of links make the logs differ, and only a restart shows what was stored, so most tries
    * have both.
    */
-  private static StepFault partner(
-      StepFault first, List<StepFault> allowed, RandomGenerator random) {
-    List<StepFault> unlike =
+  private static FaultKind partner(
+      FaultKind first, List<FaultKind> allowed, RandomGenerator random) {
+    List<FaultKind> unlike =
         allowed.stream()
-            .filter(it -> it.outage().stopsNodes() != first.outage().stopsNodes())
+            .filter(it -> it.has(Impact.RESTARTS) != first.has(Impact.RESTARTS))
             .toList();
     return oneOf(unlike.isEmpty() || random.nextInt(3) == 0 ? allowed : unlike, random);
   }

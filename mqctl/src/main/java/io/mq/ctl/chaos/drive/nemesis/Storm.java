@@ -6,9 +6,10 @@ import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Agenda.Item;
 import io.mq.ctl.chaos.drive.nemesis.StormSteps.Missed;
 import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.ProcessFaults;
 import io.mq.ctl.chaos.faults.Situation;
-import io.mq.ctl.chaos.faults.StepFault;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.shared.fault.Effect;
@@ -40,7 +41,7 @@ final class Storm {
   private final RandomGenerator random;
 
   private final long seed;
-  private final List<StepFault> allowed;
+  private final List<FaultKind> allowed;
 
   private Storm(StormSteps steps, Target target, PlannedFault fault) {
     this.steps = steps;
@@ -125,7 +126,7 @@ final class Storm {
         new RandomStorm(
             steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader));
     storm.play();
-    if (allowed.contains(StepFault.PAUSE) && round % 2 == 1) {
+    if (allowed.contains(ProcessFaults.PAUSE) && round % 2 == 1) {
       storm.oversleep();
     }
   }

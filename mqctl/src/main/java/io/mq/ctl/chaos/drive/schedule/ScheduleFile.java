@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.drive.schedule;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.FormerMeaning;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
 import io.mq.ctl.chaos.faults.StormFault;
@@ -18,13 +19,11 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -55,7 +54,10 @@ import java.util.stream.Stream;
 public final class ScheduleFile {
 
   private static final List<String> KNOWN =
-      List.of("seed", "duration", "linger", "until", "faults");
+      List.of("version", "seed", "duration", "linger", "until", "faults");
+
+  /** From this version on, no name has its {@link FormerMeaning}. A file without one has 1. */
+  private static final int VERSION = 2;
 
   private static final String REPEATED = "repeated";
   private static final int MAX_TIMES = 1_000_000;
@@ -70,7 +72,7 @@ public final class ScheduleFile {
   /**
    * Reads a file.
    *
-   * @param system is asked only for the advice about an unknown fault
+   * @param system is asked only about a fault that is unknown, or whose meaning has changed
    * @throws ConfigException if it cannot be read or is invalid
    */
   public static Schedule read(
@@ -123,15 +125,18 @@ public final class ScheduleFile {
     ConfigValue duration =
         root.field("duration").orElseThrow(() -> root.wrong("the field duration is required"));
     List<PlannedFault> faults = new ArrayList<>();
-    Set<String> remarks = new HashSet<>();
+    Optional<ConfigValue> version = root.field("version");
+    boolean hasFormerNames = version.isEmpty() || version.get().number(1, VERSION) < VERSION;
     Optional<ConfigValue> list = root.field("faults");
     if (list.isPresent()) {
       for (ConfigValue each : list.get().elements()) {
-        faults.add(fault(each, isSaved, system, warnings));
-        String remark = FaultNames.meaning(each.fields().get("kind").text()).remark();
-        if (!remark.isEmpty() && remarks.add(remark)) {
-          warnings.accept(each.place() + remark);
-        }
+        ConfigValue kind =
+            each.field("kind").orElseThrow(() -> each.wrong("the field kind is required"));
+        String name = hasFormerNames ? currentName(each, kind, isSaved, system) : kind.text();
+        FaultKind known =
+            FaultNames.find(name)
+                .orElseThrow(() -> new ConfigException(kind.place() + system.get().refusal(name)));
+        faults.add(fault(each, known, FaultNames.inCatalog(name), isSaved, warnings));
       }
     }
     return new Schedule(
@@ -144,19 +149,29 @@ public final class ScheduleFile {
         condition(root, "until"));
   }
 
-  private static PlannedFault fault(
-      ConfigValue fault,
-      boolean isSaved,
-      Supplier<SupportedFaults> system,
-      Consumer<String> warnings)
+  /** Converts the name in a saved run of version 1, and refuses one that a user would have to. */
+  private static String currentName(
+      ConfigValue fault, ConfigValue kind, boolean isSaved, Supplier<SupportedFaults> system)
       throws ConfigException {
-    ConfigValue name =
-        fault.field("kind").orElseThrow(() -> fault.wrong("the field kind is required"));
-    FaultKind kind = kind(name, system);
-    Optional<ConfigValue> nodes = fault.field("nodes");
+    Optional<FormerMeaning> former =
+        FormerMeaning.of(
+            kind.text(),
+            fault.fields().keySet(),
+            fault.field("before").isPresent(),
+            () -> system.get().traits());
+    if (former.isPresent() && !isSaved) {
+      throw new ConfigException(
+          "%s%s, or add version: %d to the file for the new meaning"
+              .formatted(kind.place(), former.get().advice(), VERSION));
+    }
+    return former.isPresent() ? former.get().replacement() : kind.text();
+  }
 
-    FaultNames.Meaning meaning = FaultNames.meaning(name.text());
-    Map<String, String> settings = new LinkedHashMap<>(meaning.settings());
+  private static PlannedFault fault(
+      ConfigValue fault, FaultKind kind, String name, boolean isSaved, Consumer<String> warnings)
+      throws ConfigException {
+    Optional<ConfigValue> nodes = fault.field("nodes");
+    Map<String, String> settings = new LinkedHashMap<>();
     try {
       requireEffects(fault, kind);
     } catch (ConfigException e) {
@@ -174,10 +189,10 @@ public final class ScheduleFile {
         optionalMillis(fault, "at").orElse(0),
         condition(fault, "when"),
         kind,
-        meaning.name(),
+        name,
         nodes.isPresent() ? selectors(nodes.get()) : anyNode(fault),
         at(fault, settings, kind::read),
-        optionalMillis(fault, "for").orElse(meaning.forMillis()),
+        optionalMillis(fault, "for").orElse(kind.usualMillis().orElse(0)),
         cue(fault));
   }
 
@@ -308,16 +323,6 @@ public final class ScheduleFile {
     return found.isPresent() ? OptionalLong.of(millis(found.get())) : OptionalLong.empty();
   }
 
-  private static FaultKind kind(ConfigValue name, Supplier<SupportedFaults> system)
-      throws ConfigException {
-    String text = name.text();
-    Optional<FaultKind> kind = FaultNames.find(text);
-    if (kind.isEmpty()) {
-      throw new ConfigException(name.place() + system.get().refusal(text));
-    }
-    return kind.get();
-  }
-
   /** Joins lists with spaces: {@code [append, vote]} is the same as {@code append vote}. */
   private static String text(ConfigValue setting) throws ConfigException {
     return setting.value() instanceof List ? joined(" ", setting) : setting.scalar();
@@ -348,6 +353,9 @@ public final class ScheduleFile {
   /** Returns the text of a file. */
   public static String write(Schedule schedule) {
     Map<String, Object> file = new LinkedHashMap<>();
+    if (schedule.faults().stream().map(PlannedFault::name).anyMatch(FormerMeaning::exists)) {
+      file.put("version", (long) VERSION);
+    }
     schedule.seed().ifPresent(seed -> file.put("seed", seed));
     file.put("duration", Durations.format(schedule.durationMillis()));
     schedule.lingerMillis().ifPresent(millis -> file.put("linger", Durations.format(millis)));

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.drive.schedule;
 
 import io.mq.ctl.chaos.drive.system.SystemUnderTest.Traits;
+import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.RandomFault;
@@ -76,13 +77,11 @@ public final class ScheduleGenerator {
 
   private static PlannedFault plan(
       String kind, Random random, Traits system, long at, long longestMillis) {
-    FaultNames.Meaning meaning = FaultNames.meaning(kind);
+    FaultKind named = new SupportedFaults(system).named(kind);
     PlannedFault fault =
-        new SupportedFaults(system)
-            .named(kind)
+        named
             .planner()
-            .orElseThrow()
-            .apply(new RandomFault(meaning.name(), random, system, at, longestMillis));
-    return meaning.forMillis() > 0 ? fault.lasting(meaning.forMillis()) : fault;
+            .apply(new RandomFault(FaultNames.inCatalog(kind), random, system, at, longestMillis));
+    return fault.lasting(named.usualMillis().orElse(fault.forMillis()));
   }
 }

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.FormerMeaning;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Settings;
@@ -25,7 +26,6 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.text.Suggestions;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -163,6 +163,11 @@ final class StepFaults {
 
   private PlannedFault plan(String name, String selectors, Map<String, String> settings, Cue cue) {
     FaultKind kind = new SupportedFaults(system.traits()).named(name);
+    Optional<FormerMeaning> former =
+        FormerMeaning.of(name, settings.keySet(), cue.aim().isPresent(), system::traits);
+    if (former.isPresent()) {
+      throw ClusterException.usage(former.get().advice() + ".");
+    }
     if (kind.has(Impact.CLIENTS)) {
       throw ClusterException.usage(name + " acts on the clients of a workload; use it in a run.");
     }
@@ -180,13 +185,12 @@ final class StepFaults {
                 + Suggestions.ending(Suggestions.of(field, kind.settingNames())));
       }
     }
-    FaultNames.Meaning meaning = FaultNames.meaning(name);
-    Map<String, String> all = new LinkedHashMap<>(meaning.settings());
-    all.putAll(settings);
     PlannedFault fault;
     try {
-      Settings values = kind.read(all);
-      fault = new PlannedFault(0, Optional.empty(), kind, meaning.name(), resolved, values, 0, cue);
+      Settings values = kind.read(settings);
+      fault =
+          new PlannedFault(
+              0, Optional.empty(), kind, FaultNames.inCatalog(name), resolved, values, 0, cue);
     } catch (IllegalArgumentException e) {
       throw ClusterException.usage(name + ": " + e.getMessage() + ".");
     }

@@ -65,6 +65,11 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
       this(nodes, offers, keepsData, Selectable.NONE, 1);
     }
 
+    /** Returns true if the traffic of the clients passes through mqctl. */
+    public boolean carriesClients() {
+      return !offers.lacking().containsKey(Need.SANDBOX);
+    }
+
     /** Returns true for mqnode, which injects faults into itself. */
     public boolean isMqnode() {
       return messages == Selectable.OF_MQNODE;

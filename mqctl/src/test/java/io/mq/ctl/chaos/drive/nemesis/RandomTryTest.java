@@ -9,8 +9,10 @@ import io.mq.ctl.chaos.drive.nemesis.RandomTry.Moment;
 import io.mq.ctl.chaos.drive.nemesis.RandomTry.Step;
 import io.mq.ctl.chaos.drive.run.FakeSystem;
 import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.PartitionFaults;
 import io.mq.ctl.chaos.faults.PlannedFault;
-import io.mq.ctl.chaos.faults.StepFault;
+import io.mq.ctl.chaos.faults.ProcessFaults;
 import io.mq.ctl.chaos.faults.StormFault;
 import java.util.HashSet;
 import java.util.List;
@@ -19,9 +21,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RandomTryTest {
-  private static final List<StepFault> ALL = List.of(StepFault.values());
+  private static final List<FaultKind> ALL = StormFault.STEP_KINDS;
 
-  private static List<RandomTry> tries(List<StepFault> allowed, long variant) {
+  private static List<RandomTry> tries(List<FaultKind> allowed, long variant) {
     return IntStream.rangeClosed(1, 200)
         .mapToObj(round -> RandomTry.draw(allowed, variant, round))
         .toList();
@@ -55,7 +57,7 @@ class RandomTryTest {
 
     for (RandomTry each : tries(StormFault.steps(storm, new FakeSystem(false).traits()), 1)) {
       assertFalse(each.hasSlowLinks());
-      each.steps().forEach(it -> assertEquals(StepFault.PAUSE, it.fault()));
+      each.steps().forEach(it -> assertEquals(ProcessFaults.PAUSE, it.fault()));
     }
   }
 
@@ -64,7 +66,7 @@ class RandomTryTest {
     Step first = RandomTry.draw(ALL, 1, 1).steps().getFirst();
 
     assertEquals(
-        List.of(Moment.READS, StepFault.PARTITION, RandomTry.Victims.ITS_MINORITY),
+        List.of(Moment.READS, PartitionFaults.PARTITION, RandomTry.Victims.ITS_MINORITY),
         List.of(first.moment(), first.fault(), first.victims()));
   }
 }
