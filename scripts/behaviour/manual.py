@@ -100,22 +100,21 @@ def schedules(root: Path, written: list[str]) -> Story:
 
     for n, text in enumerate(written):
         add(f"written-{n}", text)
-    page = (root / "docs/reference/faults.md").read_text()
-    kinds = "".join(re.findall(r"(?ms)^## (?:Kinds|Other names)$.*?(?=^## )", page))
-    for kind, cells in re.findall(r"(?m)^\| `([\w-]+)`\*? \|(.*)\|$", kinds):
-        last = re.findall(r"`([\w-]+)`", cells.split("|")[-1])
-        if "|" in cells:
-            fields = [f"{name}: {value}" for name in last for value in SCHEDULE_VALUES.get(name, ["1"])]
-            faults = [(kind, each) for each in ["at: 1s", *fields, *REDUNDANT.get(kind, [])]]
-        else:
-            faults = [(other_name, "at: 1s") for other_name in last]
+    page = (root / "docs/reference/fault-kinds.md").read_text()
+    row = r"(?m)^\| `([\w-]+)` \|[^|\n]*\|[^|\n]*\|([^|\n]*)\|([^|\n]*)\|$"
+    for kind, settings, other_names in re.findall(row, page):
+        names = re.findall(r"`([\w-]+)`", settings)
+        fields = [f"{name}: {value}" for name in names for value in SCHEDULE_VALUES.get(name, ["1"])]
+        faults = [(kind, each) for each in ["at: 1s", *fields, *REDUNDANT.get(kind, [])]]
+        faults += [(other_name, "at: 1s") for other_name in re.findall(r"`([\w-]+)`", other_names)]
         for name, setting in faults:
             needed = "".join(
                 f", {each}: {SCHEDULE_VALUES[each][0]}"
                 for each in ("delayMillis", "bytesPerSecond", "jumpMillis", "speed")
-                if each in last and each not in setting
+                if each in names and each not in setting
             )
-            add(f"{name} {setting}", f"duration: 9s\nfaults: [{{kind: {name}, nodes: n1, for: 1s, {setting}{needed}}}]")
+            fault = f"kind: {name}, nodes: n1, for: 1s, {setting}{needed}"
+            add(f"{name} {setting}", f"version: 2\nduration: 9s\nfaults: [{{{fault}}}]")
     return story
 
 

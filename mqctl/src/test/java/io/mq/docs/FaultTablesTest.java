@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** The reference of faults is made from the catalog. */
 class FaultTablesTest {
 
-  private static final Path PAGE = Path.of("../docs/reference/faults.md");
+  private static final Path PAGE = Path.of("../docs/reference/fault-kinds.md");
 
   /** The lines of a cluster file with which another program meets further needs. */
   private static final List<String> OPTIONAL_LINES =
@@ -54,9 +54,10 @@ class FaultTablesTest {
   }
 
   @Test
-  void the_table_of_kinds_lists_every_fault_with_its_needs_and_settings() throws IOException {
+  void the_table_of_kinds_lists_every_fault_with_its_needs_settings_and_other_names()
+      throws IOException {
     assertRows(
-        FaultCatalog.scheduled().stream()
+        FaultCatalog.all().stream()
             .map(kind ->
                 row(
                     code(Stream.of(kind.name())),
@@ -64,17 +65,9 @@ class FaultTablesTest {
                         .sorted()
                         .map(FaultTablesTest::word)
                         .collect(joining(", ")),
-                    code(kind.settings().stream().map(Setting::name)))),
-        table("| kind |"));
-  }
-
-  @Test
-  void the_table_of_other_names_lists_them_all() throws IOException {
-    assertRows(
-        FaultCatalog.scheduled().stream()
-            .filter(kind -> !FaultNames.others(kind).isEmpty())
-            .map(kind -> row(code(Stream.of(kind.name())), code(FaultNames.others(kind).stream()))),
-        table("| fault | other names |"));
+                    code(kind.settings().stream().map(Setting::name)),
+                    code(FaultNames.others(kind).stream()))),
+        table("| kind |").map(FaultTablesTest::withoutSecondCell));
   }
 
   @Test
@@ -99,7 +92,7 @@ class FaultTablesTest {
         if (setting.option().isEmpty()) {
           continue;
         }
-        String inSchedule = setting.defaultValue().map(Object::toString).orElse("required");
+        String inSchedule = setting.defaultValue().map(Setting::format).orElse("required");
         String byHand =
             Objects.requireNonNullElse(setting.option().orElseThrow().defaultValue(), "required");
         assertEquals(
