@@ -2,10 +2,10 @@ package io.mq.testing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +33,7 @@ final class Offspring {
   private static final double TICKS_PER_SECOND = 100;
 
   private final long self = ProcessHandle.current().pid();
+  private final Path proc;
   private final String mark;
   private final Set<Long> strangers = new HashSet<>();
   private final Set<Long> runningJvms = new HashSet<>();
@@ -42,6 +43,12 @@ final class Offspring {
 
   /** Takes an entry of the environment, as {@code NAME=VALUE}, that no other test's JVM has. */
   Offspring(String mark) {
+    this(Path.of("/proc"), mark);
+  }
+
+  /** Reads another folder in place of {@code /proc}. */
+  Offspring(Path proc, String mark) {
+    this.proc = proc;
     this.mark = mark + '\0';
   }
 
@@ -49,12 +56,14 @@ final class Offspring {
   synchronized Totals look() {
     List<Long> pids = pids();
     strangers.retainAll(new HashSet<>(pids));
-    Map<Long, Stat> now = new HashMap<>();
+    Map<Long, Stat> unsorted = new HashMap<>();
     for (long pid : pids) {
       if (!strangers.contains(pid)) {
-        stat(pid).ifPresent(stat -> sort(pid, stat, now));
+        stat(pid).ifPresent(stat -> unsorted.put(pid, stat));
       }
     }
+    Map<Long, Stat> now = new HashMap<>();
+    pids.forEach(pid -> sort(pid, unsorted, now));
     running.forEach((pid, last) -> {
       if (!now.containsKey(pid) && !hasHeir(last, now)) {
         ticksOfEnded += last.ticks();
@@ -72,11 +81,18 @@ final class Offspring {
     return now.containsKey(ended.parent()) || (parent != null && hasHeir(parent, now));
   }
 
-  private void sort(long pid, Stat stat, Map<Long, Stat> ours) {
+  /** Sorts the parent first, because its pid may be the higher one after pids have wrapped. */
+  private void sort(long pid, Map<Long, Stat> unsorted, Map<Long, Stat> ours) {
+    Stat stat = unsorted.remove(pid);
+    if (stat == null) {
+      return;
+    }
+    sort(stat.parent(), unsorted, ours);
     boolean isOurs =
         pid == self
             || running.containsKey(pid)
             || ours.containsKey(stat.parent())
+            || running.containsKey(stat.parent()) // It may have ended since its child was read.
             || read(pid, "environ").orElse("").contains(mark);
     if (!isOurs) {
       strangers.add(pid);
@@ -88,9 +104,9 @@ final class Offspring {
     }
   }
 
-  private static List<Long> pids() {
+  private List<Long> pids() {
     List<Long> pids = new ArrayList<>();
-    String[] names = new File("/proc").list();
+    String[] names = proc.toFile().list();
     for (String name : names == null ? new String[0] : names) {
       if (Character.isDigit(name.charAt(0))) {
         pids.add(Long.valueOf(name));
@@ -100,7 +116,7 @@ final class Offspring {
   }
 
   /** Parses a line such as {@code 7 (java) S 1 ...}, whose fields proc_pid_stat(5) lists. */
-  private static Optional<Stat> stat(long pid) {
+  private Optional<Stat> stat(long pid) {
     return read(pid, "stat")
         .filter(line -> !line.isEmpty())
         .map(line -> {
@@ -115,8 +131,8 @@ final class Offspring {
         });
   }
 
-  private static Optional<String> read(long pid, String name) {
-    try (InputStream file = new FileInputStream("/proc/" + pid + "/" + name)) {
+  private Optional<String> read(long pid, String name) {
+    try (InputStream file = new FileInputStream(proc + "/" + pid + "/" + name)) {
       return Optional.of(new String(file.readAllBytes(), ISO_8859_1));
     } catch (IOException e) {
       return Optional.empty(); // It has ended, or belongs to another user.

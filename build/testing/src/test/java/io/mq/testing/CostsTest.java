@@ -19,6 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The count of JVMs includes those that have left their parent, and it can fail a build. */
 class CostsTest {
 
+  /** Above all real pids, so that none is that of this JVM. */
+  private static final long FIRST_PID = 5_000_000;
+
   @TempDir private Path folder;
 
   @Test
@@ -38,6 +41,40 @@ class CostsTest {
     } finally {
       orphans.forEach(ProcessHandle::destroyForcibly);
     }
+  }
+
+  @Test
+  void a_jvm_without_the_mark_counts_if_its_parent_has_it_whichever_pid_is_lower()
+      throws IOException {
+    process(FIRST_PID + 1, "java", FIRST_PID + 2, "");
+    process(FIRST_PID + 2, "sh", 1, "MARK=ours");
+    process(FIRST_PID + 3, "java", FIRST_PID + 2, "");
+    process(FIRST_PID + 5, "sh", 1, "MARK=ours");
+    process(FIRST_PID + 4, "java", FIRST_PID + 5, "");
+    process(FIRST_PID + 6, "java", 1, "");
+
+    assertEquals(3, new Offspring(folder, "MARK=ours").look().jvms());
+  }
+
+  @Test
+  void a_jvm_without_the_mark_counts_if_its_parent_ends_during_the_look() throws IOException {
+    Offspring offspring = new Offspring(folder, "MARK=ours");
+    Path parent = process(FIRST_PID, "sh", 1, "MARK=ours");
+    assertEquals(0, offspring.look().jvms());
+
+    process(FIRST_PID + 1, "java", FIRST_PID, "");
+    Files.delete(parent.resolve("stat"));
+
+    assertEquals(1, offspring.look().jvms());
+  }
+
+  /** Writes the folder that {@code /proc} has for a process. */
+  private Path process(long pid, String program, long parent, String variable) throws IOException {
+    Path process = Files.createDirectory(folder.resolve(Long.toString(pid)));
+    Files.writeString(
+        process.resolve("stat"), "%d (%s) S %d%s".formatted(pid, program, parent, " 0".repeat(48)));
+    Files.writeString(process.resolve("environ"), variable + '\0');
+    return process;
   }
 
   /** Starts a program that stops itself, through a shell that ends at once. */
