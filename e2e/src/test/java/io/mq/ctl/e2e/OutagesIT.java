@@ -75,6 +75,8 @@ class OutagesIT {
                       os._exit(1)
                   time.sleep(0.1)
       pool = threading.Lock()
+      # With a timeout, a busy machine could cause the second charge without any fault.
+      timeout = None if bug in ("waits", "charges-twice") else 1
       class Shop(http.server.BaseHTTPRequestHandler):
           def do_GET(self):
               print("ValueError: on purpose", flush=True)
@@ -85,7 +87,7 @@ class OutagesIT {
                   if not pool.acquire(timeout=1):
                       break
                   try:
-                      urllib.request.urlopen(f"http://{bank}:7000{self.path}", b"", None if bug == "waits" else 1)
+                      urllib.request.urlopen(f"http://{bank}:7000{self.path}", b"", timeout)
                       pool.release()
                       status = 200
                       break
@@ -160,17 +162,23 @@ class OutagesIT {
   }
 
   private Ended survive(String bug, String fault) throws Exception {
-    return survive(bug, fault, "5s");
-  }
-
-  private Ended survive(String bug, String fault, String backWithin) throws Exception {
     Path schedule = Schedules.of(folder, "nodes: n1, " + fault);
-    return chaos(bug, "run", "--schedule=" + schedule, "--back-within=" + backWithin);
+    // The run ends when the shop is back, so its limit can be long enough for a busy machine.
+    return chaos(bug, "run", "--schedule=" + schedule, "--back-within=60s");
   }
 
-  /** The run ends when the shop is back, so its limit can be long enough for a busy machine. */
   private void assertComesBack(String bug, String fault) throws Exception {
-    LiveRun.ok(survive(bug, fault, "60s"), runs());
+    LiveRun.ok(survive(bug, fault), runs());
+  }
+
+  /**
+   * Expects that the limit expires. It begins only when the bank is up again, so nothing has to
+   * start within it. The two failed tests outlast a status that was read before the fault.
+   */
+  private LiveRun assertNotBack(String bug, String fault) throws Exception {
+    Path schedule = Schedules.until("up(n1) and failed >= 2", folder, "nodes: n1, " + fault);
+    Ended run = chaos(bug, "run", "--schedule=" + schedule, "--back-within=4s");
+    return LiveRun.violation(run, runs(), Symptom.Kind.NOT_BACK, Symptom.Kind.KEEPS_FAILING);
   }
 
   private LiveRun assertStaysBroken(String bug, String fault) throws Exception {
@@ -178,9 +186,7 @@ class OutagesIT {
   }
 
   private LiveRun assertStaysBroken(String bug, String fault, String end) throws Exception {
-    Ended run = survive(bug, "kind: " + fault + end);
-    return LiveRun.violation(run, runs(), Symptom.Kind.NOT_BACK, Symptom.Kind.KEEPS_FAILING)
-        .hasEffective(1, fault);
+    return assertNotBack(bug, "kind: " + fault + end).hasEffective(1, fault);
   }
 
   private Path runs() {
@@ -236,11 +242,7 @@ class OutagesIT {
     String failover = "kind: failover, tells: clients" + BRIEFLY;
 
     LiveRun late =
-        LiveRun.violation(
-                survive("none", failover),
-                runs(),
-                Symptom.Kind.NOT_BACK,
-                Symptom.Kind.KEEPS_FAILING)
+        assertNotBack("none", failover)
             .hasSeen(Course.BackAfterReset.class, it -> it.nodes().equals(List.of("n2")));
     assertTrue(
         new VerdictText(late.verdict()).reason().contains(" only waits for Linux "),
@@ -248,9 +250,7 @@ class OutagesIT {
 
     // The first has an idle connection. The second resends, but does not get over the reset.
     for (String bug : List.of("never-pings", "keeps-address")) {
-      LiveRun broken =
-          LiveRun.violation(
-              survive(bug, failover), runs(), Symptom.Kind.NOT_BACK, Symptom.Kind.KEEPS_FAILING);
+      LiveRun broken = assertNotBack(bug, failover);
       assertEquals(List.of(), broken.verdict().facts().evidence().all(Course.BackAfterReset.class));
     }
   }
@@ -286,7 +286,9 @@ class OutagesIT {
   void tests_that_never_pass_are_quoted_and_not_the_fault_that_waits_for_them() throws Exception {
     Files.writeString(folder.resolve("test.sh"), "sleep 0.5; echo 'Error: no plugin'; exit 1");
 
-    Ended run = survive("none", "kind: kill, before: reply POST" + BRIEFLY);
+    Path schedule = Schedules.of(folder, "nodes: n1, kind: kill, before: reply POST" + BRIEFLY);
+
+    Ended run = chaos("none", "run", "--schedule=" + schedule, "--back-within=5s");
 
     assertSays(5, "UNDECIDED (?![^\n]*never began).*no plugin", run);
   }
