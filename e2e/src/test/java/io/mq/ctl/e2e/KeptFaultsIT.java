@@ -94,7 +94,7 @@ class KeptFaultsIT {
     mqctl.upWithoutTimeouts(3);
     script("isolate n2", "kill n3 --for 2h");
 
-    String frame = mqctl.run("watch --once").done();
+    String frame = mqctl.run("watch --frames 1").done();
 
     assertTrue(frame.contains("partition n1 n3 | n2, for another"), frame);
     assertTrue(frame.matches("(?s).*n3 is down, for another (2h|1h5\\dm).*"), frame);
@@ -116,7 +116,7 @@ class KeptFaultsIT {
 
   @Test
   void a_new_sidecar_has_the_faults_of_the_one_that_has_died() throws IOException {
-    mqctl.run("cluster up --timeout 3m -f " + Tool.naiveProgram()).done();
+    mqctl.run("cluster up --name default --timeout 3m -f " + Tool.naiveProgram()).done();
     script("block n2 n3");
     ProcessHandle sidecar = ProcessHandle.of(mqctl.sidecarPid("default")).orElseThrow();
     sidecar.destroyForcibly();
