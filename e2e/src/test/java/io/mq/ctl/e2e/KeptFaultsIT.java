@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import java.util.concurrent.CompletableFuture;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -86,6 +87,22 @@ class KeptFaultsIT {
 
     script("fault clear n2 --id f1");
 
+    assertEquals(List.of(), faults());
+  }
+
+  @Test
+  void a_fault_that_another_mqctl_holds_is_listed_until_heal_ends_it() throws Exception {
+    mqctl.upWithoutTimeouts(3);
+    CompletableFuture<Tool.Ended> holder =
+        CompletableFuture.supplyAsync(
+            () -> mqctl.run("fault add kill n3"), Thread.ofPlatform().daemon()::start);
+    waitFor("the fault")
+        .untilAsserted(() -> assertEquals(List.of("n3 - kill active", "n3 - down active"), faults()));
+
+    Tool.Ended healed = mqctl.run("heal");
+
+    assertTrue(healed.err().contains("Ended kill on n3."), healed.toString());
+    holder.join().done();
     assertEquals(List.of(), faults());
   }
 

@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.cluster;
 
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
@@ -82,7 +83,9 @@ final class ClusterDownCommand extends BaseCommand implements Destructive {
                   : ", including its files in " + String.join(", ", elsewhere))
               + "?");
     }
-    boolean hadFaults = hasFaults(cluster);
+    // Their holders would start nodes again later, unless they find the cluster gone.
+    boolean hadHeldFaults = !purge && !HeldFault.endAll(cluster.folder()).isEmpty();
+    boolean hadFaults = hadHeldFaults || hasFaults(cluster);
     List<NodeId> stopped = cluster.down(purge, STOP_MILLIS, briefProgress());
     note(
         (stopped.isEmpty() ? "No node of " + name + " was running" : "Stopped " + names(stopped))

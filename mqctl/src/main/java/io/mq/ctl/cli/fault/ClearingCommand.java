@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.fault;
 
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
@@ -12,6 +13,17 @@ import java.util.List;
 
 /** Base class of commands that clear faults. */
 abstract class ClearingCommand extends BaseCommand {
+
+  private boolean hasEndedHeldFaults;
+
+  /** Ends the faults that other runs of mqctl hold, such as a failover. */
+  final void endHeldFaults(Cluster cluster) {
+    for (HeldFault fault : HeldFault.endAll(cluster.folder())) {
+      List<NodeId> victims = fault.nodes().stream().flatMap(it -> NodeId.parse(it).stream()).toList();
+      note("Ended " + fault.kind() + " on " + names(victims) + ".");
+      hasEndedHeldFaults = true;
+    }
+  }
 
   /** Clears the faults of nodes, and if wanted says how to bring back those that are stopped. */
   final ExitCode clear(Cluster cluster, List<NodeId> selected, boolean reminds) {
@@ -28,7 +40,7 @@ abstract class ClearingCommand extends BaseCommand {
             warn("cannot reach " + node + ": " + why + ".");
           }
         });
-    if (!result.succeeded().isEmpty()) {
+    if (!result.succeeded().isEmpty() && (result.count() > 0 || !hasEndedHeldFaults)) {
       noteCleared(cluster, result);
     }
     if (reminds) {

@@ -43,6 +43,9 @@ final class FaultClearCommand extends ClearingCommand {
   @Override
   protected ExitCode run() {
     Cluster cluster = cluster();
+    if (nodes.isEmpty() && ids == null) {
+      endHeldFaults(cluster);
+    }
     List<NodeId> selected =
         selectors(cluster)
             .only(node -> Faults.has(cluster, node, _ -> true))

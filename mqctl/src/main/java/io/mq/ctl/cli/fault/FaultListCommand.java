@@ -1,5 +1,6 @@
 package io.mq.ctl.cli.fault;
 
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
@@ -89,19 +90,17 @@ final class FaultListCommand extends BaseCommand {
           fault.evidence().map(FaultEvidence::describe).orElse(null),
           part.state().toString());
     }
-    for (FaultList.Absence absence : absences) {
-      OptionalLong remaining = absence.remainingMillis();
-      table.add(
-          absence.node().toString(),
-          null,
-          absence.word(),
-          absence.word(),
-          null,
-          remaining.isPresent() ? remaining.getAsLong() : null,
-          null,
-          State.ACTIVE.toString());
+    for (HeldFault fault : list.held()) {
+      OptionalLong remaining = OptionalLong.of(fault.remainingMillis());
+      fault.nodes().forEach(node -> addWithoutId(table, node, fault.kind(), remaining));
     }
+    absences.forEach(it -> addWithoutId(table, it.node().toString(), it.word(), it.remainingMillis()));
     return table.optional(duration, "effect");
+  }
+
+  private static void addWithoutId(Table table, String node, String word, OptionalLong remaining) {
+    Long millis = remaining.isPresent() ? remaining.getAsLong() : null;
+    table.add(node, null, word, word, null, millis, null, State.ACTIVE.toString());
   }
 
   private static Table links(FaultList list) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "heal",
     description = {
-      "Clear all faults on all reachable nodes",
+      "Clear all faults",
       "",
       "Nodes that are paused or down stay so, unless --all is given."
     },
@@ -43,6 +43,7 @@ public final class HealCommand extends ClearingCommand {
       new OutageTimer(cluster, timer).run(START_MILLIS);
       return ExitCode.OK;
     }
+    endHeldFaults(cluster);
     List<NodeId> nodes = cluster.currentState().nodeIds();
     List<NodeId> paused = all ? inState(cluster, nodes, RunState.PAUSED) : List.of();
     List<NodeId> down = all ? inState(cluster, nodes, RunState.DOWN) : List.of();

@@ -32,12 +32,14 @@ import java.util.function.Predicate;
  * nodes that are paused or down. Every view of faults is made from this list, so they agree.
  *
  * @param parts the faults of each node
+ * @param held the faults that another mqctl keeps in force
  * @param answered the nodes that have listed their faults
  * @param unreachable why each node has not answered, unless it is among the {@code absences}
  */
 public record FaultList(
     List<NodeId> nodes,
     List<Part> parts,
+    List<HeldFault> held,
     List<Absence> absences,
     Set<NodeId> answered,
     Map<NodeId, String> unreachable) {
@@ -156,7 +158,7 @@ public record FaultList(
         .filter(it -> state.node(it.node()).servesAdminApi())
         .forEach(it -> unreachable.remove(it.node()));
     return new FaultList(
-        state.nodeIds(), parts, absences, listed.succeeded().keySet(), unreachable);
+        state.nodeIds(), parts, HeldFault.all(cluster.folder()), absences, listed.succeeded().keySet(), unreachable);
   }
 
   private static boolean wasRecorded(RecordedFault fault, List<RecordedFault> before) {
@@ -206,6 +208,7 @@ public record FaultList(
   public boolean isOfStoppedCluster() {
     return answered.isEmpty()
         && parts.isEmpty()
+        && held.isEmpty()
         && absences.size() == nodes.size()
         && absences.stream().allMatch(it -> !it.isPaused() && it.remainingMillis().isEmpty());
   }
@@ -224,9 +227,9 @@ public record FaultList(
     return faults;
   }
 
-  /** Returns the faults of links, disks and clocks, and then the nodes that are paused or down. */
+  /** Returns the faults, and then the nodes that are paused or down. */
   public List<Row> rows() {
-    List<Row> rows = new ArrayList<>(rowsOfParts());
+    List<Row> rows = new ArrayList<>(rowsOfFaults());
     for (Absence absence : absences) {
       rows.add(
           new Row(
@@ -239,11 +242,20 @@ public record FaultList(
     return rows;
   }
 
-  /** Returns the faults of links, disks and clocks. A link is blocked if either end blocks it. */
-  public List<Row> rowsOfParts() {
+  /** Returns the faults. A link is blocked if either end blocks it. */
+  private List<Row> rowsOfFaults() {
     List<NodeId> known = new ArrayList<>(answered);
     absences.forEach(absence -> known.add(absence.node()));
     List<Row> rows = new ArrayList<>();
+    for (HeldFault fault : held) {
+      rows.add(
+          new Row(
+              fault.kind() + " on " + String.join(" ", fault.nodes()),
+              State.ACTIVE,
+              OptionalLong.of(fault.remainingMillis()),
+              Optional.empty(),
+              Optional.empty()));
+    }
     add(rows, State.ACTIVE, known, part -> part.state() == State.ACTIVE || holdsCut(part));
     add(rows, State.WAITING, known, part -> part.state() == State.WAITING && !holdsCut(part));
     add(rows, State.LAPSED, known, part -> part.state() == State.LAPSED && !isCutAnyway(part));
@@ -291,7 +303,7 @@ public record FaultList(
                           absence.isPaused() ? "resumes" : "starts again",
                           Durations.readable(millis))));
     }
-    rowsOfParts().stream()
+    rowsOfFaults().stream()
         .filter(row -> row.state() == State.LAPSED)
         .forEach(row ->
             sentences.add(
@@ -303,7 +315,7 @@ public record FaultList(
   /** Returns a sentence for each fault in force, and the {@link #surprises}. */
   public List<String> sentences() {
     List<String> sentences = new ArrayList<>();
-    for (Row row : rowsOfParts()) {
+    for (Row row : rowsOfFaults()) {
       if (row.state() != State.LAPSED) {
         sentences.add(
             "The fault \"%s\" ends in %s; mqctl heal clears it."

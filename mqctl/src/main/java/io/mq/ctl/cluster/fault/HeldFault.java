@@ -49,6 +49,11 @@ public record HeldFault(String kind, List<String> nodes, long endMillis, Process
     }
   }
 
+  /** Returns the time until its end. */
+  public long remainingMillis() {
+    return Math.max(0, endMillis - System.currentTimeMillis());
+  }
+
   /** Records that this process holds a fault. */
   public static Hold record(ClusterFolder folder, String kind, List<NodeId> nodes, long endMillis) {
     ProcessIdentity self = LocalProcess.of(ProcessHandle.current()).orElseThrow().identity();

@@ -377,7 +377,7 @@ class DiagnosisTest {
     List<FaultList.Part> parts = new ArrayList<>();
     faults.forEach((node, own) ->
         own.forEach(fault -> parts.add(new FaultList.Part(node, fault, FaultList.State.ACTIVE))));
-    FaultList active = new FaultList(all, parts, List.of(), Set.copyOf(all), Map.of());
+    FaultList active = new FaultList(all, parts, List.of(), List.of(), Set.copyOf(all), Map.of());
     assertEquals(
         "The fault \"partition n1 n2 | n3 n4 | n5\" ends in 1m; mqctl heal clears it.",
         diagnosis.with(active, ofMqnode).reasons().getLast());
