@@ -95,13 +95,13 @@ class KeptFaultsIT {
     mqctl.upWithoutTimeouts(3);
     CompletableFuture<Tool.Ended> holder =
         CompletableFuture.supplyAsync(
-            () -> mqctl.run("fault add kill n3"), Thread.ofPlatform().daemon()::start);
+            () -> mqctl.run("fault add long-stop n3 --for 30m"), Thread.ofPlatform().daemon()::start);
     waitFor("the fault")
-        .untilAsserted(() -> assertEquals(List.of("n3 - kill active", "n3 - down active"), faults()));
+        .untilAsserted(() -> assertEquals(List.of("n3 - long-stop active", "n3 - down active"), faults()));
 
     Tool.Ended healed = mqctl.run("heal");
 
-    assertTrue(healed.err().contains("Ended kill on n3."), healed.toString());
+    assertTrue(healed.err().contains("Ended long-stop on n3."), healed.toString());
     holder.join().done();
     assertEquals(List.of(), faults());
   }

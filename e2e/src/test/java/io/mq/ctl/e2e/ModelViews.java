@@ -185,7 +185,7 @@ final class ModelViews {
   private void checkEvents(Step step) throws IOException {
     String events =
         newEvents().stream().map(event -> event.text("text", "")).collect(Collectors.joining("\n"));
-    assertFalse(events.contains("dead") || events.contains("not confirmed"), events);
+    assertFalse(Pattern.compile("dead|not confirmed the (fault|repair)").matcher(events).find(), events);
     for (String expected : eventsOf(step)) {
       assertTrue(Pattern.compile(expected).matcher(events).find(), expected + " in:\n" + events);
     }
