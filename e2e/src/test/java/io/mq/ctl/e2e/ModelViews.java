@@ -185,7 +185,7 @@ final class ModelViews {
   private void checkEvents(Step step) throws IOException {
     String events =
         newEvents().stream().map(event -> event.text("text", "")).collect(Collectors.joining("\n"));
-    assertFalse(Pattern.compile("dead|not confirmed the (fault|repair)").matcher(events).find(), events);
+    assertFalse(Pattern.compile("dead|lapsed|wipe|not started|not confirmed the (fault|repair)").matcher(events).find(), events);
     for (String expected : eventsOf(step)) {
       assertTrue(Pattern.compile(expected).matcher(events).find(), expected + " in:\n" + events);
     }
@@ -193,8 +193,8 @@ final class ModelViews {
 
   private static List<String> eventsOf(Step step) {
     return switch (step) {
-      case Step.End(String command, NodeId node, _) -> List.of(command + " " + node);
-      case Step.Pause(NodeId node, _) -> List.of("pause " + node);
+      case Step.End(String command, NodeId node, Term term) -> outage(command + " " + node, "start", term);
+      case Step.Pause(NodeId node, Term term) -> outage("pause " + node, "resume", term);
       case Step.Start(NodeId node) -> List.of("start " + node);
       case Step.Resume(NodeId node) -> List.of("resume " + node);
       case Step.Restart(NodeId node) -> List.of("start " + node);
@@ -202,8 +202,18 @@ final class ModelViews {
       case Step.OnLinks _ -> List.of("partition|blocked");
       case Step.Unblock _ -> List.of("unblock");
       case Step.Heal _ -> List.of("heal");
-      case Step.Add(), Step.DownAndUp _ -> List.of("start n");
-      case Step.Remove _, Step.Put _, Step.Get() -> List.of();
+      case Step.Add() -> List.of("start n");
+      case Step.Remove(NodeId node) -> List.of("remove " + node);
+      case Step.DownAndUp _ -> List.of("(?s)cluster down.*start n");
+      case Step.Put _, Step.Get() -> List.of();
+    };
+  }
+
+  private static List<String> outage(String command, String ending, Term term) {
+    return switch (term) {
+      case NOT_GIVEN -> List.of(command);
+      case BRIEF -> List.of(command, "has expired, so mqctl " + ending);
+      case HALF_HOUR, DAY -> List.of(command, "will " + ending + " by itself in (2|30m)");
     };
   }
 }
