@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GuidesIT {
 
   static final String RAFT = "docs/testing/raft.md";
+  static final String COURSES = "docs/testing/courses.md";
 
   /** Elects a node that then hears from no other, reads from it, and restarts it. */
   private static final String RAFT_PROBE =
@@ -147,21 +148,32 @@ class GuidesIT {
     }
   }
 
+  /** This bug needs no fault. {@link GuidesSoak} lets the search hunt those of the guide. */
   @Test
   void the_file_for_a_course_starts_a_program_whose_search_finds_its_bug() throws Exception {
-    String page = "docs/testing/courses.md";
-    List<Step> steps = steps(page);
+    List<Step> steps = steps(COURSES);
 
     try (Tool mqctl = new Tool()) {
-      Path folder = Files.createDirectory(mqctl.state().resolve("course"));
-      Files.writeString(folder.resolve("cluster.yaml"), blocks(page, "yaml").getLast());
-      Files.copy(Tool.naiveProgram().resolveSibling("naive.py"), folder.resolve("node.py"));
-
+      Path folder = copyCourse(mqctl);
       mqctl.shell(folder, steps.getFirst().command()).done();
+
+      Files.move(folder.resolve("node.py"), folder.resolve("naive.py"));
+      Files.copy(
+          Tool.root().resolve("e2e/src/test/programs/delivers-twice.py"),
+          folder.resolve("node.py"));
       Ended search = mqctl.shell(folder, steps.getLast().command());
 
       assertEquals(4, search.status(), search.toString());
+      assertTrue(search.out().contains("DUPLICATE"), search.toString());
     }
+  }
+
+  /** Saves the cluster file and the program of the guide for courses, and returns their folder. */
+  static Path copyCourse(Tool mqctl) throws IOException {
+    Path folder = Files.createDirectory(mqctl.state().resolve("course"));
+    Files.writeString(folder.resolve("cluster.yaml"), blocks(COURSES, "yaml").getLast());
+    Files.copy(Tool.naiveProgram().resolveSibling("naive.py"), folder.resolve("node.py"));
+    return folder;
   }
 
   static void apply(String diff, Path file) throws IOException {

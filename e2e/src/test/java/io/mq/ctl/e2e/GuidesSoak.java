@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the searches of the guide on your own Raft unchanged. They find its bugs by chance. */
+/** Runs the searches of the guides on Raft and courses unchanged. They find bugs by chance. */
 class GuidesSoak {
 
   @Test
@@ -52,6 +52,18 @@ class GuidesSoak {
       Ended sound = mqctl.shell(folder, searches.getLast().command());
 
       assertEquals(0, sound.status(), sound.toString());
+    }
+  }
+
+  @Test
+  void the_search_of_the_guide_for_courses_convicts_the_naive_queue() throws Exception {
+    try (Tool mqctl = new Tool()) {
+      Path folder = GuidesIT.copyCourse(mqctl);
+
+      Ended search = mqctl.shell(folder, GuidesIT.steps(GuidesIT.COURSES).getLast().command());
+
+      assertEquals(4, search.status(), search.toString());
+      LiveRun.recordFinding(folder.resolve("runs"), "naive-queue");
     }
   }
 

@@ -11,10 +11,13 @@ import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.VerdictText;
 import io.mq.ctl.e2e.Tool.Ended;
+import io.mq.shared.json.Json;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Assertions on a chaos run that has just ended. They are about typed facts, because the words of a
@@ -38,11 +41,6 @@ record LiveRun(Ended ended, Path folder, RunVerdict verdict) {
   /** Expects exit code 5. */
   static LiveRun undecided(Ended ended, Path runs) throws IOException {
     return of(5, ended, runs);
-  }
-
-  /** For a run whose verdict mqctl rightly withholds if the machine has starved it. */
-  static LiveRun unjudged(Ended ended, Path runs) throws IOException {
-    return of(ended.status(), ended, runs);
   }
 
   static LiveRun of(int exitCode, Ended ended, Path runs) throws IOException {
@@ -77,5 +75,21 @@ record LiveRun(Ended ended, Path folder, RunVerdict verdict) {
     if (Boolean.getBoolean("runs.record")) {
       RecordedRuns.save(name, folder);
     }
+  }
+
+  /** Names the recording of the first trial with a violation in the latest search. */
+  static void recordFinding(Path runs, String name) throws IOException {
+    if (!Boolean.getBoolean("runs.record")) {
+      return;
+    }
+    try (Stream<Path> files = Files.walk(runs.resolve("latest").toRealPath())) {
+      for (Path verdict : files.filter(it -> it.endsWith("verdict.json")).sorted().toList()) {
+        if (Json.parse(Files.readString(verdict)).text("verdict").equals("VIOLATION")) {
+          RecordedRuns.save(name, verdict.getParent());
+          return;
+        }
+      }
+    }
+    throw new AssertionError("no trial in " + runs + " has a violation");
   }
 }

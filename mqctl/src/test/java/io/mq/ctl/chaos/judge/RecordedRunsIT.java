@@ -73,6 +73,12 @@ class RecordedRunsIT {
           new Words(
               "replica-refuses-after-restart",
               "^VIOLATION .*n3 acknowledged requests before the faults, but none since"),
+          new Words(
+              "deposed-leader-confirms",
+              "^VIOLATION Acknowledged values are gone\\. Before that, n. was cut off.*LOST: "),
+          new Words(
+              "naive-queue",
+              "^VIOLATION Values came out twice\\. Before that, n1 was cut off.*DUPLICATE: "),
           new Words("missed-vanishing", "^VIOLATION After bank vanished"),
           new Words("missed-power-loss", "^VIOLATION After bank lost power"),
           new Words(

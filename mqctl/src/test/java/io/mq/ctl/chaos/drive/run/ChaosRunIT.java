@@ -85,10 +85,15 @@ class ChaosRunIT {
   }
 
   private RunResult run(FakeSystem system, Schedule schedule, Patience patience) throws Exception {
+    return run(system, schedule, patience, PLAN);
+  }
+
+  private RunResult run(FakeSystem system, Schedule schedule, Patience patience, WorkloadPlan plan)
+      throws Exception {
     Trial trial =
         new Trial(
             new Subject.Selected(),
-            new QuickQueues(PLAN),
+            new QuickQueues(plan),
             new SchedulePlan.Fixed(schedule),
             new Limits(1, patience),
             folder,
@@ -226,6 +231,28 @@ class ChaosRunIT {
     assertEquals(
         "topic t-q1 no longer accepts messages: not acknowledged",
         verdict.facts().drained().orElseThrow().problem());
+  }
+
+  @Test
+  void a_replica_that_refuses_everything_after_its_restart_has_not_recovered() throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.N3_REFUSES_ALL_AFTER_A_STOP);
+    WorkloadPlan clientForEachNode =
+        new WorkloadPlan("queue", 5, 4_000, 2, Sessions.NONE, 1_000, List.of());
+    String text =
+        "{duration: 1h, linger: 0s, faults: [{when: acknowledged >= 300, kind: kill, nodes: n3,"
+            + " for: 5ms}]}";
+
+    RunResult result =
+        run(
+            system,
+            ScheduleFile.parse(text, _ -> {}),
+            new Patience(100, HOUR_MILLIS),
+            clientForEachNode);
+
+    assertEquals(Status.UNDECIDED, result.verdict().status(), result.reason());
+    assertTrue(
+        result.reason().contains("n3 acknowledged requests before the faults, but none since"),
+        result.reason());
   }
 
   @Test

@@ -59,7 +59,8 @@ public final class FakeSystem implements SystemUnderTest {
     PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
     CUT_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
     N1_DOES_NOT_START_AGAIN,
-    N2_CANNOT_BE_ADDED_AGAIN
+    N2_CANNOT_BE_ADDED_AGAIN,
+    N3_REFUSES_ALL_AFTER_A_STOP
   }
 
   private static final int NODES = 5;
@@ -75,6 +76,7 @@ public final class FakeSystem implements SystemUnderTest {
   private int failuresToClear;
   private boolean hadFault;
   private boolean forgetsNextMessage;
+  private volatile boolean wasN3Stopped;
 
   /** How long each operation takes. */
   public volatile int answerMillis = 1;
@@ -185,6 +187,9 @@ public final class FakeSystem implements SystemUnderTest {
         if (bugs.contains(Bug.N1_DOES_NOT_START_AGAIN) && firstNode % NODES == 0 && isN1Stopped()) {
           return refused();
         }
+        if (bugs.contains(Bug.N3_REFUSES_ALL_AFTER_A_STOP)) {
+          return performAt("n" + (firstNode % NODES + 1), request);
+        }
         return answerMillis > timeoutMillis
             ? new Reply(Outcome.UNKNOWN, null, null, 0, "timed out")
             : perform(request.kind(), request.key(), (String) request.argument());
@@ -193,6 +198,15 @@ public final class FakeSystem implements SystemUnderTest {
       @Override
       public void close() {}
     };
+  }
+
+  /** Answers in the name of the node that was asked. Without this, n1 gives all answers. */
+  private Reply performAt(String node, Request request) {
+    if (node.equals("n3") && wasN3Stopped) {
+      return new Reply(Outcome.FAIL, null, node, 503, "refused");
+    }
+    Reply reply = perform(request.kind(), request.key(), (String) request.argument());
+    return new Reply(reply.outcome(), reply.value(), node, 200, reply.error());
   }
 
   private synchronized boolean isN1Stopped() {
@@ -252,6 +266,7 @@ public final class FakeSystem implements SystemUnderTest {
   @Override
   public synchronized List<NodeId> stop(List<NodeId> nodes, boolean gracefully) {
     List<NodeId> ended = nodes.stream().filter(stopped::add).toList();
+    wasN3Stopped |= ended.contains(new NodeId(3));
     mostStopped = Math.max(mostStopped, stopped.size());
     List<NodeId> rest = nodes().stream().filter(it -> !stopped.contains(it) && !isCut(it)).toList();
     if (!rest.isEmpty()) {
