@@ -37,6 +37,11 @@ record ExampleFolder(Path folder) {
     return find("README.md", "(?s)```sh\n(mqctl chaos run .*?)\n```").getFirst();
   }
 
+  /** Returns the tutorial's short search. */
+  static String searchCommand() throws IOException {
+    return find(TUTORIAL, "(?m)^(mqctl -q chaos search .*)").getFirst();
+  }
+
   private static ExampleFolder copy(String example, Path folder, String... names)
       throws IOException {
     for (String name : names) {

@@ -55,12 +55,11 @@ class TutorialIT {
 
   @Test
   void the_short_search_of_the_tutorial_convicts_the_shop() throws Exception {
-    String command = find(TUTORIAL, "(?m)^(mqctl -q chaos search .*)").getFirst();
+    // Unlike a pause, a reset doubles each charge that it meets, without a short timeout.
+    String command =
+        ExampleFolder.searchCommand().replace("n2:pause", "n2:reset --for 9s --test-timeout 2m");
 
-    // Any charge in the first seconds of this pause times out, and none does without a fault.
-    String output =
-        ExampleFolder.orders(folder)
-            .run(4, "PAYMENT_TIMEOUT=3 " + command.replace(" -- ", " --for 9s -- "));
+    String output = ExampleFolder.orders(folder).run(4, "PAYMENT_TIMEOUT=20 " + command);
 
     assertTrue(output.contains("charged twice"), output);
   }

@@ -37,6 +37,13 @@ class TutorialSoak {
   }
 
   @Test
+  void the_short_search_of_the_tutorial_convicts_the_shop() throws Exception {
+    String output = ExampleFolder.orders(folder).run(4, ExampleFolder.searchCommand());
+
+    assertTrue(output.contains("charged twice"), output);
+  }
+
+  @Test
   void the_command_of_the_readme_convicts_the_registers() throws Exception {
     String output = ExampleFolder.registers(folder).run(4, ExampleFolder.registersCommand());
 
