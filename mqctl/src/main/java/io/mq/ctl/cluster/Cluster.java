@@ -5,6 +5,10 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.events.ClusterEvent.Request;
+import io.mq.ctl.cluster.events.ClusterEvent.ShutDown;
+import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
+import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
@@ -227,12 +231,12 @@ public final class Cluster {
     if (target.equals(Optional.of(before.id()))) {
       return before;
     }
-    actions().record("transfer-leader" + target.map(node -> " " + node).orElse(""));
+    actions().note("transfer-leader" + target.map(node -> " " + node).orElse(""));
     NodeId next;
     try {
       next = admin(state).transfer(before.node(), target);
     } catch (IOException e) {
-      actions().outcome(before.id(), "has not confirmed the transfer");
+      actions().record(new Unconfirmed(before.id(), Request.TRANSFER));
       throw ClusterException.failed(
           before.id() + " does not transfer leadership: it " + e.getMessage() + ".");
     }
@@ -375,6 +379,7 @@ public final class Cluster {
     host().require(Ability.DELETE_DATA, "wipe nodes");
     kill(nodes);
     try (ClusterLock _ = ClusterLock.take(folder)) {
+      actions().record(Verb.WIPE, nodes);
       deleteData(nodes, progress);
     }
   }
@@ -387,7 +392,7 @@ public final class Cluster {
   public Map<NodeId, String> startElections(Collection<NodeId> nodes) {
     ClusterState state = state();
     Map<NodeId, String> failures = new TreeMap<>();
-    actions().record("elect", nodes);
+    actions().record(Verb.ELECT, nodes);
     long begin = System.nanoTime();
     for (NodeId id : nodes) {
       long elapsed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
@@ -395,7 +400,7 @@ public final class Cluster {
       try {
         admin(state).startElection(state.node(id), delay);
       } catch (IOException e) {
-        actions().outcome(id, "has not confirmed the election");
+        actions().record(new Unconfirmed(id, Request.ELECTION));
         failures.put(id, e.getMessage());
       }
     }
@@ -428,6 +433,7 @@ public final class Cluster {
       }
       host().runner().shutDown(folder, state(), graceMillis, progress);
       new FaultFile(folder).delete();
+      actions().record(new ShutDown());
       if (purge) {
         if (folder.isTemporary()) {
           FolderProcesses.kill(folder.path());
@@ -458,7 +464,6 @@ public final class Cluster {
 
   /** Deletes the data of stopped nodes. Callers hold the cluster's lock. */
   public void deleteData(Collection<NodeId> nodes, Progress progress) {
-    actions().record("wipe", nodes);
     host().runner().deleteData(folder, state(), nodes, progress);
   }
 

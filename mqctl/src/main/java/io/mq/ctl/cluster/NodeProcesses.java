@@ -7,6 +7,10 @@ import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.events.ClusterEvent.Request;
+import io.mq.ctl.cluster.events.ClusterEvent.StartFailed;
+import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
+import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.Host;
@@ -223,7 +227,7 @@ public final class NodeProcesses {
             host.runner()
                 .start(cluster.folder(), state, state.node(node.id()), cluster.environment());
       } catch (ClusterException e) {
-        actions.outcome(node.id(), "has not started");
+        actions.record(new StartFailed(node.id()));
         throw e;
       }
       state = state.with(started);
@@ -306,6 +310,9 @@ public final class NodeProcesses {
 
   private boolean answers(ClusterState state, AdminClient admin, NodeRecord node) {
     if (!host.isAlive(node)) {
+      if (logOffsets.containsKey(node.id())) {
+        actions.record(new StartFailed(node.id()));
+      }
       throw ClusterException.failed(name(node.id()) + " exited during startup.")
           .quoting(output(node.id()));
     }
@@ -393,7 +400,7 @@ public final class NodeProcesses {
 
   private List<NodeRecord> askToStop(Collection<NodeId> nodes) {
     List<NodeRecord> running = doomed(nodes);
-    actions.record("stop", ids(running));
+    actions.record(Verb.STOP, ids(running));
     for (NodeRecord node : running) {
       host.runner().signal(node, Signal.TERM);
       if (host.state(node) == RunState.PAUSED) {
@@ -416,7 +423,7 @@ public final class NodeProcesses {
       if (host.runner().awaitEnd(node, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime()))) {
         progress.node(node.id(), "stopped");
       } else {
-        actions.record("kill", List.of(node.id()));
+        actions.record(Verb.KILL, List.of(node.id()));
         host.runner().signal(node, Signal.KILL);
         awaitKilled(node);
         progress.note(name(node.id()) + " did not stop in time and was killed.");
@@ -438,10 +445,10 @@ public final class NodeProcesses {
   List<NodeId> signal(Collection<NodeId> nodes, Signal signal) {
     List<NodeRecord> running = signal == Signal.KILL ? doomed(nodes) : running(nodes);
     if (signal == Signal.KILL) {
-      actions.record("kill", ids(running));
+      actions.record(Verb.KILL, ids(running));
     } else {
       actions.record(
-          "resume",
+          Verb.RESUME,
           ids(running.stream().filter(it -> host.state(it) != RunState.RUNNING).toList()));
     }
     List<NodeRecord> reached =
@@ -475,7 +482,7 @@ public final class NodeProcesses {
    */
   List<NodeId> pause(Collection<NodeId> nodes, AdminClient admin) {
     List<NodeRecord> running = running(nodes);
-    actions.record("pause", ids(running));
+    actions.record(Verb.PAUSE, ids(running));
     return ids(running.stream().filter(node -> pause(node, admin)).toList());
   }
 
@@ -518,7 +525,7 @@ public final class NodeProcesses {
   /** Has nodes lose their power, and returns those that ran. */
   List<NodeId> losePower(Collection<NodeId> nodes, AdminClient admin) {
     List<NodeRecord> running = doomed(nodes);
-    actions.record("power-loss", ids(running));
+    actions.record(Verb.POWER_LOSS, ids(running));
     boolean seesProcesses = host.can(Ability.PROCESSES);
     for (NodeRecord node : running) {
       try {
@@ -527,7 +534,7 @@ public final class NodeProcesses {
         }
         admin.losePower(node);
       } catch (IOException e) {
-        actions.outcome(node.id(), "has not confirmed the power loss");
+        actions.record(new Unconfirmed(node.id(), Request.POWER_LOSS));
         throw ClusterException.failed(
             "cannot simulate a power loss of " + name(node.id()) + ": it " + e.getMessage() + ".");
       }

@@ -1,6 +1,8 @@
 package io.mq.ctl.cluster;
 
 import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.events.ClusterEvent.ReturnPlanned;
+import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.os.process.Signal;
@@ -39,6 +41,8 @@ public record OutageTimer(Cluster cluster, long epochMillis) {
     String time = Long.toString(epochMillis);
     ClusterFolder folder = cluster.folder();
     nodes.forEach(node -> ClusterFolder.writePrivately(file(folder, node), ending + " " + time));
+    Verb verb = ending == Ending.START ? Verb.START : Verb.RESUME;
+    nodes.forEach(node -> cluster.actions().record(new ReturnPlanned(node, verb, epochMillis)));
     List<String> arguments = List.of("-q", "--cluster", folder.name(), "heal", "--at", time);
     try {
       cluster

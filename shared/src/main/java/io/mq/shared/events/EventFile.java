@@ -2,6 +2,7 @@ package io.mq.shared.events;
 
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
+import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -40,12 +42,17 @@ public record EventFile(Path path) {
    * must keep neither a node from serving nor mqctl from stopping it.
    */
   public void append(List<NodeEvent> events) {
+    appendJson(events.stream().map(Json::fields).toList());
+  }
+
+  /** Appends events of any form, like {@link #append}. */
+  public void appendJson(List<Map<String, Object>> events) {
     if (events.isEmpty()) {
       return;
     }
     // The first line break ends a line that a full disk has cut short.
     StringBuilder lines = new StringBuilder();
-    events.forEach(event -> lines.append('\n').append(Json.write(Json.fields(event))));
+    events.forEach(event -> lines.append('\n').append(Json.write(event)));
     try {
       if (size() >= MAX_BYTES) {
         Files.move(path, older(), StandardCopyOption.ATOMIC_MOVE);
@@ -69,15 +76,32 @@ public record EventFile(Path path) {
 
   /** Returns the events in the order of their appends. Skips lines that are cut short. */
   public List<NodeEvent> read() throws IOException {
+    List<NodeEvent> events = new ArrayList<>();
+    for (JsonObject json : readJson()) {
+      try {
+        NodeEvent event = json.as(NodeEvent.class);
+        if (event.at() != null && event.type() != null && event.text() != null) {
+          var _ = Instant.parse(event.at());
+          events.add(event);
+        }
+      } catch (JsonException | DateTimeParseException e) {
+        // One damaged line must not hide the others.
+      }
+    }
+    return events;
+  }
+
+  /** Returns events of any form, like {@link #read()}. */
+  public List<JsonObject> readJson() throws IOException {
     // The newer file comes first, so that none is missed if it becomes the older one meanwhile.
-    List<NodeEvent> newer = read(path);
-    List<NodeEvent> events = read(older());
+    List<JsonObject> newer = read(path);
+    List<JsonObject> events = read(older());
     events.addAll(newer);
     return events;
   }
 
-  private static List<NodeEvent> read(Path file) throws IOException {
-    List<NodeEvent> events = new ArrayList<>();
+  private static List<JsonObject> read(Path file) throws IOException {
+    List<JsonObject> events = new ArrayList<>();
     String text;
     try {
       text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
@@ -86,12 +110,8 @@ public record EventFile(Path path) {
     }
     for (String line : text.lines().filter(line -> !line.isEmpty()).toList()) {
       try {
-        NodeEvent event = Json.parse(line).as(NodeEvent.class);
-        if (event.at() != null && event.type() != null && event.text() != null) {
-          var _ = Instant.parse(event.at());
-          events.add(event);
-        }
-      } catch (JsonException | DateTimeParseException e) {
+        events.add(Json.parse(line));
+      } catch (JsonException e) {
         // It is being written, or was cut short.
       }
     }

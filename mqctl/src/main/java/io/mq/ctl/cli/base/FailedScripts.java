@@ -3,6 +3,7 @@ package io.mq.ctl.cli.base;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.explain.Digest;
+import io.mq.ctl.cluster.explain.EventText;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.support.LocalFiles;
@@ -36,12 +37,13 @@ record FailedScripts(Path parent) {
     for (NodeId node : cluster.state().nodeIds()) {
       var _ = cluster.log(node).copy(0, folder.resolve(words.name(node.toString()) + ".log"));
     }
+    EventText lines = new EventText(words);
     StringBuilder text = new StringBuilder();
     try (Timeline timeline = cluster.timeline()) {
       Timeline.Past past = timeline.read();
       past.events().stream()
           .filter(new Digest(words)::shows)
-          .forEach(event -> text.append(words.margin(event) + words.text(event) + "\n"));
+          .forEach(event -> text.append(lines.margin(event) + lines.text(event) + "\n"));
       past.gaps().forEach(gap -> text.append(words.renamer().in(gap)).append('\n'));
     }
     ClusterFolder.writePrivately(folder.resolve("events.txt"), text.toString());

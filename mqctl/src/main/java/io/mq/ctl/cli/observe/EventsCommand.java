@@ -3,16 +3,17 @@ package io.mq.ctl.cli.observe;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.events.ClusterEvent.Type;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.explain.Digest;
+import io.mq.ctl.cluster.explain.EventText;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.support.ClusterException;
-import io.mq.shared.json.Json;
-import io.mq.shared.wire.NodeEvent;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -32,8 +33,7 @@ import picocli.CommandLine.Option;
     footer = {"  mqctl events -n 20", "  mqctl events -f --type action,role"})
 public final class EventsCommand extends BaseCommand {
 
-  private static final List<String> TYPES =
-      List.of("action", "role", "members", "fault", "peer", "storage", "process", "commit");
+  private static final List<String> TYPES = Stream.of(Type.values()).map(Type::word).toList();
 
   @Option(
       names = {"-f", "--follow"},
@@ -67,22 +67,23 @@ public final class EventsCommand extends BaseCommand {
     }
     Cluster cluster = cluster();
     Vocabulary words = Vocabulary.of(cluster.currentState());
-    Predicate<NodeEvent> isShown =
+    Predicate<TimedEvent> isShown =
         isTable() && types == null ? new Digest(words)::shows : this::matches;
+    EventText text = new EventText(words);
     try (Timeline timeline = cluster.timeline()) {
       if (!follow) {
         Timeline.Past past = timeline.read();
-        List<NodeEvent> events = past.events().stream().filter(isShown).toList();
+        List<TimedEvent> events = past.events().stream().filter(isShown).toList();
         events
             .subList(Math.max(0, events.size() - lines), events.size())
-            .forEach(event -> print(event, words));
+            .forEach(event -> print(event, text));
         past.gaps().stream().flatMap(String::lines).forEach(this::note);
         return ExitCode.OK;
       }
       Timeline.Past past =
           timeline.follow(event -> {
             if (isShown.test(event)) {
-              print(event, words);
+              print(event, text);
               out().flush();
             }
           });
@@ -93,19 +94,17 @@ public final class EventsCommand extends BaseCommand {
     }
   }
 
-  private boolean matches(NodeEvent event) {
-    return types == null ? !event.type().equals("commit") : types.contains(event.type());
+  private boolean matches(TimedEvent event) {
+    Type type = event.event().type();
+    return types == null ? type != Type.COMMIT : types.contains(type.word());
   }
 
-  private void print(NodeEvent event, Vocabulary words) {
+  private void print(TimedEvent event, EventText words) {
     if (isTable()) {
       String start = words.margin(event);
       out().println(start + style().wrapped(style().text(words.text(event)), start.length()));
       return;
     }
-    Map<String, Object> item = Json.fields(event);
-    item.remove("id");
-    item.put("commit", item.remove("commitIndex"));
-    printer().item(item);
+    printer().item(EventText.fields(event));
   }
 }

@@ -6,8 +6,12 @@ import io.mq.ctl.cluster.admin.LogEntry;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
-import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.events.ClusterEvent;
+import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
+import io.mq.ctl.cluster.events.ClusterEvent.Type;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.explain.Diagnosis;
+import io.mq.ctl.cluster.explain.EventText;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.FaultSummary;
@@ -23,7 +27,6 @@ import io.mq.shared.journal.JournalEvent.Detail.LinksChanged;
 import io.mq.shared.journal.JournalEvent.NodeState;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.AdminState;
-import io.mq.shared.wire.NodeEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -80,23 +83,25 @@ final class ClusterObserver implements AutoCloseable {
   }
 
   /** Notes the next event of the timeline. */
-  synchronized void happened(NodeEvent event) {
-    Instant at = Instant.parse(event.at());
-    if (!hasPolled && event.role() != null) {
+  synchronized void happened(TimedEvent timed) {
+    Instant at = timed.at();
+    ClusterEvent event = timed.event();
+    if (!hasPolled && event instanceof RoleChanged now) {
       // The time before the first poll is drawn from the events.
-      NodeId node = NodeId.parse(event.node()).orElseThrow();
-      String leader = event.leader() == null ? "" : event.leader();
-      change(node, with(UNKNOWN, role(event.role()), event.term(), "", leader), at);
+      String leader = now.leader().map(NodeId::toString).orElse("");
+      change(now.node(), with(UNKNOWN, role(now.role()), now.term(), "", leader), at);
     }
     if (at.isBefore(start)) {
       return;
     }
-    String text = words.text(event);
-    if (event.type().equals(Actions.TYPE)) {
-      lastAction = add(0, at, PERSON, text, new Detail.Nothing());
+    EventText text = new EventText(words);
+    if (event.type() == Type.ACTION) {
+      lastAction = add(0, at, PERSON, text.text(timed), new Detail.Nothing());
     } else {
-      String gap = event.role() != null && words.hasRoles() ? " " : ": ";
-      add(lastAction, at, event.node(), words.who(event) + gap + text + ".", new Detail.Nothing());
+      String gap = event instanceof RoleChanged && words.hasRoles() ? " " : ": ";
+      String says = text.who(event) + gap + text.text(timed) + ".";
+      String who = event.subject().map(NodeId::toString).orElse(FAULT);
+      add(lastAction, at, who, says, new Detail.Nothing());
     }
   }
 

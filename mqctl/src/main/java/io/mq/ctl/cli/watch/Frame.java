@@ -3,13 +3,13 @@ package io.mq.ctl.cli.watch;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
-import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.events.TimedEvent;
+import io.mq.ctl.cluster.explain.EventText;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.os.process.ProcessIdentity;
 import io.mq.ctl.support.Resources;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import io.mq.shared.wire.NodeEvent;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -321,21 +321,22 @@ final class Frame {
   }
 
   private List<AttributedString> events(int room) {
-    List<NodeEvent> events = snapshot.events();
+    List<TimedEvent> events = snapshot.events();
     int end = Math.max(Math.min(room, events.size()), events.size() - snapshot.scrolledBack());
     return events.subList(Math.max(0, end - room), end).stream().map(this::event).toList();
   }
 
-  private AttributedString event(NodeEvent event) {
+  private AttributedString event(TimedEvent event) {
     AttributedStyle style =
-        switch (event.type()) {
-          case Actions.TYPE -> BOLD;
-          case "fault", "process", "storage" -> YELLOW;
+        switch (event.event().type()) {
+          case ACTION -> BOLD;
+          case FAULT, PROCESS, STORAGE -> YELLOW;
           default -> DIM;
         };
+    EventText text = new EventText(words);
     return new AttributedStringBuilder()
-        .append(words.margin(event), style)
-        .append(printable(words.text(event)))
+        .append(text.margin(event), style)
+        .append(printable(text.text(event)))
         .toAttributedString();
   }
 

@@ -4,6 +4,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Digest;
@@ -13,7 +14,6 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.NodeEvent;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -54,7 +54,7 @@ public final class Probe implements AutoCloseable {
 
   private final String name;
   private final Cluster cluster;
-  private final ArrayDeque<NodeEvent> events = new ArrayDeque<>();
+  private final ArrayDeque<TimedEvent> events = new ArrayDeque<>();
   private final Timeline timeline;
   private final Traffic.Meter meter = new Traffic.Meter();
 
@@ -80,7 +80,7 @@ public final class Probe implements AutoCloseable {
    * @param observer called by one thread at a time
    * @param listener gets the events of the timeline, the past ones before the first observation
    */
-  public Probe(Cluster cluster, Consumer<Observation> observer, Consumer<NodeEvent> listener) {
+  public Probe(Cluster cluster, Consumer<Observation> observer, Consumer<TimedEvent> listener) {
     this.cluster = cluster;
     this.observer = observer;
     this.name = cluster.folder().name();
@@ -97,14 +97,14 @@ public final class Probe implements AutoCloseable {
     this.thread = Threads.daemon("watch-probe", this::run);
   }
 
-  private synchronized void remember(NodeEvent event) {
+  private synchronized void remember(TimedEvent event) {
     events.add(event);
     if (events.size() > MAX_EVENTS) {
       events.remove();
     }
   }
 
-  private synchronized List<NodeEvent> events() {
+  private synchronized List<TimedEvent> events() {
     return List.copyOf(events);
   }
 

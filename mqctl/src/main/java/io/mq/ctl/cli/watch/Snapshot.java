@@ -1,10 +1,10 @@
 package io.mq.ctl.cli.watch;
 
 import io.mq.ctl.cluster.admin.ClusterHealth;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.NodeEvent;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,7 +25,7 @@ record Snapshot(
     Connections connections,
     List<String> faults,
     Traffic traffic,
-    List<NodeEvent> events,
+    List<TimedEvent> events,
     int scrolledBack,
     Optional<NodeId> selected,
     String message) {}

@@ -1,6 +1,7 @@
 package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.host.Host.Scaling;
 import io.mq.ctl.cluster.state.ClusterLock;
 import io.mq.ctl.support.ClusterException;
@@ -91,7 +92,9 @@ public record Membership(Cluster cluster, OptionalLong startMillis) {
         throw ClusterException.usage(
             node + " is the only node, so no other node could restore its data.");
       }
-      return changes(graceMillis, timeoutMillis, progress).rejoin(node);
+      MemberChanges changes = changes(graceMillis, timeoutMillis, progress);
+      cluster.actions().record(Verb.REJOIN, List.of(node));
+      return changes.rejoin(node);
     }
   }
 

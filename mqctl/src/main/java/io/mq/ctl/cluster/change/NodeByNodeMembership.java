@@ -6,6 +6,7 @@ import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.change.Membership.Scaled;
 import io.mq.ctl.cluster.config.ClusterFile;
+import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
@@ -83,6 +84,7 @@ abstract class NodeByNodeMembership implements MemberChanges {
       throw ClusterException.usage(
           "at least one node must stay; mqctl cluster down stops the whole cluster.");
     }
+    cluster.actions().record(Verb.REMOVE, nodes);
     change().removeMembers(nodes);
     discard(nodes);
     cluster.folder().write(cluster.state().without(nodes));

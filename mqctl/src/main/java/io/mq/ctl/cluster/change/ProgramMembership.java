@@ -7,6 +7,7 @@ import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.MemberCommands;
+import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.host.DetachedServer;
 import io.mq.ctl.cluster.host.SupervisorClient;
 import io.mq.ctl.cluster.state.ClusterLock;
@@ -67,6 +68,7 @@ public final class ProgramMembership {
   /** Kills nodes and deletes their data. They do not start until {@link #rejoin} adds them. */
   public void wipe(List<NodeId> nodes) {
     nodes.forEach(node -> data(node).requireErasable(cluster.nameOf(node)));
+    cluster.actions().record(Verb.WIPE, nodes);
     nodes.forEach(node -> save(node, MemberStatus.WIPED));
     nodes.forEach(this::erase);
   }
@@ -133,6 +135,7 @@ public final class ProgramMembership {
    * @throws ClusterException if that takes too long; the same call continues then
    */
   public void replace(NodeId node, long timeoutMillis, Progress progress) {
+    cluster.actions().record(Verb.REJOIN, List.of(node));
     if (status(node).isSettled()) {
       remove(node);
     }

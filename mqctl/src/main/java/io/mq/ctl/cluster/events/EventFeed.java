@@ -1,5 +1,7 @@
 package io.mq.ctl.cluster.events;
 
+import io.mq.ctl.cluster.events.ClusterEvent.Contact;
+import io.mq.ctl.cluster.events.ClusterEvent.ContactChanged;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Route;
 import io.mq.ctl.cluster.state.ClusterState;
@@ -15,7 +17,6 @@ import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Checkpoint;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,19 +33,10 @@ import okio.BufferedSource;
 
 /**
  * The events of all nodes of a cluster. Reconnects to nodes that stop answering, and reports this
- * as events of type {@code process}. Follows nodes that join or leave the cluster within half a
- * second. Thread-safe.
+ * as a {@link ContactChanged}. Follows nodes that join or leave the cluster within half a second.
+ * Thread-safe.
  */
 public final class EventFeed implements AutoCloseable {
-
-  /** The type of the events that this class creates itself. */
-  public static final String PROCESS = "process";
-
-  /** The texts of those events. */
-  public static final String GONE = "no longer answers";
-
-  public static final String ABSENT = "does not answer";
-  public static final String BACK = "answers again";
 
   private static final long CONNECT_MILLIS = 300;
 
@@ -94,9 +86,9 @@ public final class EventFeed implements AutoCloseable {
    * Passes recent and new events to {@code listener} until this feed is closed, one at a time. The
    * events of each node are in order.
    */
-  public void follow(Consumer<NodeEvent> listener) {
+  public void follow(Consumer<TimedEvent> listener) {
     Object oneAtATime = new Object();
-    Consumer<NodeEvent> ordered =
+    Consumer<TimedEvent> ordered =
         event -> {
           synchronized (oneAtATime) {
             listener.accept(event);
@@ -106,7 +98,7 @@ public final class EventFeed implements AutoCloseable {
     threads.execute(() -> followMembers(ordered));
   }
 
-  private void followMembers(Consumer<NodeEvent> listener) {
+  private void followMembers(Consumer<TimedEvent> listener) {
     try {
       while (!closed) {
         Thread.sleep(MEMBERS_MILLIS);
@@ -119,7 +111,7 @@ public final class EventFeed implements AutoCloseable {
     }
   }
 
-  private synchronized void follow(ClusterState state, Consumer<NodeEvent> listener) {
+  private synchronized void follow(ClusterState state, Consumer<TimedEvent> listener) {
     List<NodeId> ids = state.nodeIds();
     for (NodeId gone : List.copyOf(feeds.keySet())) {
       if (!ids.contains(gone)) {
@@ -151,14 +143,14 @@ public final class EventFeed implements AutoCloseable {
     private volatile ClusterState state;
     private volatile HttpCalls calls;
     private final NodeRecord node;
-    private final Consumer<NodeEvent> listener;
+    private final Consumer<TimedEvent> listener;
     private long lastId;
     private boolean wasConnected;
     private boolean reportedDown;
     private volatile boolean stopped;
     private volatile Call call;
 
-    NodeFeed(ClusterState state, NodeRecord node, Consumer<NodeEvent> listener) {
+    NodeFeed(ClusterState state, NodeRecord node, Consumer<TimedEvent> listener) {
       this.state = state;
       this.calls = new HttpCalls(http, state.credentials());
       this.node = node;
@@ -211,7 +203,7 @@ public final class EventFeed implements AutoCloseable {
           throw new IOException("answered " + response.code());
         }
         if (reportedDown) {
-          report(BACK);
+          report(Contact.REGAINED);
         }
         wasConnected = true;
         reportedDown = false;
@@ -237,21 +229,19 @@ public final class EventFeed implements AutoCloseable {
       } else {
         NodeEvent event = json.as(NodeEvent.class);
         lastId = Math.max(lastId, event.id());
-        listener.accept(event);
+        listener.accept(WireEvents.timed(event));
       }
     }
 
     private void reportDown() {
       if (!closed && !stopped && !reportedDown) {
         reportedDown = true;
-        report(wasConnected ? GONE : ABSENT);
+        report(wasConnected ? Contact.LOST : Contact.ABSENT);
       }
     }
 
-    private void report(String text) {
-      String at = Instant.now().toString();
-      listener.accept(
-          new NodeEvent(0, at, node.id().toString(), PROCESS, text, null, null, null, null));
+    private void report(Contact contact) {
+      listener.accept(TimedEvent.now(new ContactChanged(node.id(), contact)));
     }
   }
 }

@@ -10,11 +10,9 @@ import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.client.CallThreads;
-import io.mq.shared.events.EventFile;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -49,11 +47,11 @@ public final class Timeline implements AutoCloseable {
    * @param events oldest first
    * @param gaps what may be missing, one sentence each
    */
-  public record Past(List<NodeEvent> events, List<String> gaps) {}
+  public record Past(List<TimedEvent> events, List<String> gaps) {}
 
   private final ClusterFolder folder;
   private final Supplier<ClusterState> cluster;
-  private final EventFile actions;
+  private final Actions actions;
   private final EventFeed feed;
   private Optional<Thread> follower = Optional.empty();
 
@@ -65,7 +63,7 @@ public final class Timeline implements AutoCloseable {
   public Timeline(ClusterFolder folder, Supplier<ClusterState> cluster) {
     this.folder = folder;
     this.cluster = cluster;
-    this.actions = new Actions(folder).file();
+    this.actions = new Actions(folder);
     this.feed = new EventFeed(cluster);
   }
 
@@ -73,13 +71,13 @@ public final class Timeline implements AutoCloseable {
   public Past read() {
     ClusterState state = cluster.get();
     Map<NodeId, List<NodeEvent>> answers = recall(state);
-    Set<NodeEvent> events = new LinkedHashSet<>();
-    answers.values().forEach(events::addAll);
-    state.nodeIds().forEach(node -> events.addAll(read(folder.events(node))));
+    Set<TimedEvent> events = new LinkedHashSet<>();
+    answers.values().stream().flatMap(List::stream).map(WireEvents::timed).forEach(events::add);
+    state.nodeIds().forEach(node -> events.addAll(actions.savedBy(node)));
     // These come last, so that they include the cause of every event above.
     Map<NodeId, List<ExitFile.End>> ends = ends(state);
     events.addAll(exits(ends));
-    events.addAll(read(actions));
+    events.addAll(actions.read());
     return new Past(inOrder(events), gaps(state, answers.keySet(), ends));
   }
 
@@ -109,33 +107,20 @@ public final class Timeline implements AutoCloseable {
     return answers;
   }
 
-  private static List<NodeEvent> read(EventFile file) {
-    try {
-      return file.read();
-    } catch (IOException e) {
-      throw ClusterException.failed("cannot read " + file.path() + ": " + e.getMessage() + ".");
-    }
-  }
-
   private Map<NodeId, List<ExitFile.End>> ends(ClusterState state) {
     Map<NodeId, List<ExitFile.End>> ends = new TreeMap<>();
     state.nodeIds().forEach(node -> ends.put(node, new ExitFile(folder, node).read(state)));
     return ends;
   }
 
-  private static List<NodeEvent> exits(Map<NodeId, List<ExitFile.End>> ends) {
+  private static List<TimedEvent> exits(Map<NodeId, List<ExitFile.End>> ends) {
     return ends.keySet().stream()
         .flatMap(node -> Actions.exits(node, ends.get(node)).stream())
         .toList();
   }
 
-  private static List<NodeEvent> inOrder(Collection<NodeEvent> events) {
-    record Timed(Instant at, NodeEvent event) {}
-    return events.stream()
-        .map(event -> new Timed(Instant.parse(event.at()), event))
-        .sorted(Comparator.comparing(Timed::at))
-        .map(Timed::event)
-        .toList();
+  private static List<TimedEvent> inOrder(Collection<TimedEvent> events) {
+    return events.stream().sorted(Comparator.comparingLong(TimedEvent::nanos)).toList();
   }
 
   private List<String> gaps(
@@ -159,8 +144,10 @@ public final class Timeline implements AutoCloseable {
               + " not answering, so some events are missing.");
     }
     for (NodeId node : state.nodeIds()) {
-      if (ends.get(node).stream().anyMatch(end -> end.code().isEmpty())) {
-        gaps.add(node + " has died at an unknown time; mqctl has not stopped it.");
+      switch (UnseenEnd.of(actions, node, ends.get(node))) {
+        case NONE -> {}
+        case FAILED_START -> gaps.add(node + " has not started; mqctl logs " + node + " says why.");
+        case DEATH -> gaps.add(node + " has died at an unknown time; mqctl has not stopped it.");
       }
     }
     return gaps;
@@ -176,7 +163,7 @@ public final class Timeline implements AutoCloseable {
    * at a time. An action always comes before its effects. The events of a node that could not be
    * reached may come late.
    */
-  public Past follow(Consumer<NodeEvent> listener) {
+  public Past follow(Consumer<TimedEvent> listener) {
     Past past = read();
     past.events().forEach(listener);
     Follower news = new Follower(new HashSet<>(past.events()), listener);
@@ -194,21 +181,21 @@ public final class Timeline implements AutoCloseable {
   /** Merges the streams of the nodes with what is appended to the cluster's folder. */
   private final class Follower {
 
-    private final BlockingQueue<NodeEvent> arrivals = new LinkedBlockingQueue<>(MAX_WAITING);
-    private final Set<NodeEvent> past;
-    private final Consumer<NodeEvent> listener;
-    private List<NodeEvent> held = List.of();
-    private List<NodeEvent> recorded = List.of();
-    private long recordedSize = -1;
-    private Set<NodeEvent> local = Set.of();
+    private final BlockingQueue<TimedEvent> arrivals = new LinkedBlockingQueue<>(MAX_WAITING);
+    private final Set<TimedEvent> past;
+    private final Consumer<TimedEvent> listener;
+    private List<TimedEvent> held = List.of();
+    private List<TimedEvent> recorded = List.of();
+    private long recordedVersion = -1;
+    private Set<TimedEvent> local = Set.of();
     private int quietPasses;
 
-    Follower(Set<NodeEvent> past, Consumer<NodeEvent> listener) {
+    Follower(Set<TimedEvent> past, Consumer<TimedEvent> listener) {
       this.past = past;
       this.listener = listener;
     }
 
-    void arrived(NodeEvent event) {
+    void arrived(TimedEvent event) {
       Threads.untilInterrupted(() -> arrivals.put(event));
     }
 
@@ -222,27 +209,29 @@ public final class Timeline implements AutoCloseable {
 
     /** Passes on the events that were held back the last time, and all that are older. */
     private void pass() {
-      List<NodeEvent> waiting = new ArrayList<>(held);
+      List<TimedEvent> waiting = new ArrayList<>(held);
       arrivals.drainTo(waiting);
       // An exit may be the cause of an event that waits, and must then come before it.
-      if (!waiting.isEmpty() || actions.size() != recordedSize || ++quietPasses == QUIET_PASSES) {
+      if (!waiting.isEmpty()
+          || actions.version() != recordedVersion
+          || ++quietPasses == QUIET_PASSES) {
         quietPasses = 0;
         waiting.addAll(newLocalEvents());
       }
       waiting.removeIf(past::contains);
-      List<NodeEvent> ordered = inOrder(waiting);
+      List<TimedEvent> ordered = inOrder(waiting);
       int due = held.isEmpty() ? 0 : ordered.lastIndexOf(held.getLast()) + 1;
       ordered.subList(0, due).forEach(listener);
       held = ordered.subList(due, ordered.size());
     }
 
-    private List<NodeEvent> newLocalEvents() {
-      long size = actions.size();
-      if (size != recordedSize) {
-        recordedSize = size;
-        recorded = read(actions);
+    private List<TimedEvent> newLocalEvents() {
+      long version = actions.version();
+      if (version != recordedVersion) {
+        recordedVersion = version;
+        recorded = actions.read();
       }
-      Set<NodeEvent> before = local;
+      Set<TimedEvent> before = local;
       local = new LinkedHashSet<>(recorded);
       folder.read().map(state -> exits(ends(state))).ifPresent(local::addAll);
       return local.stream().filter(event -> !before.contains(event)).toList();

@@ -3,16 +3,11 @@ package io.mq.ctl.cluster.explain;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.config.Fields;
-import io.mq.ctl.cluster.events.Actions;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Renamer;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.NodeEvent;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 
@@ -62,40 +57,5 @@ public record Vocabulary(NodeNames names, boolean hasRoles, boolean hasQueues) {
   /** Returns a phrase such as "n1 leads term 3", without a term if the program has none. */
   public static String leads(NodeHealth leader) {
     return leader.id() + (leader.term() > 0 ? " leads term " + leader.term() : " leads");
-  }
-
-  /** Returns the name of the node that an event is from, or "you" for an action. */
-  public String who(NodeEvent event) {
-    return event.type().equals(Actions.TYPE) ? "you" : name(event.node());
-  }
-
-  /** Returns the columns before the text of an event: its local time, who, and its type. */
-  public String margin(NodeEvent event) {
-    return String.format(
-        Locale.ROOT,
-        "%tT.%<tL  %-" + nameWidth() + "s  %-7s  ",
-        Instant.parse(event.at()).atZone(ZoneId.systemDefault()),
-        who(event),
-        event.type());
-  }
-
-  /** Returns the text of an event for people. */
-  public String text(NodeEvent event) {
-    if (!event.type().equals("role") || event.role() == null) {
-      return renamer().in(event.text());
-    }
-    if (!hasQueues) {
-      // A poll has found this role, which the node may have had for long.
-      return hasRoles ? "says it is " + event.text() : "ready";
-    }
-    return switch (event.role()) {
-      case "LEADER" -> "is elected leader of term " + event.term();
-      case "CANDIDATE" -> "asks for votes for term " + event.term();
-      case "PRE_CANDIDATE" -> "has no leader, and asks for pre-votes";
-      default ->
-          event.leader() == null
-              ? "is a follower without a leader in term " + event.term()
-              : "follows " + event.leader() + " in term " + event.term();
-    };
   }
 }

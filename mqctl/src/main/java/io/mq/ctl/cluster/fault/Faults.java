@@ -5,6 +5,14 @@ import io.mq.ctl.cluster.MissedFaults;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.events.Actions;
+import io.mq.ctl.cluster.events.ClusterEvent;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultEnded;
+import io.mq.ctl.cluster.events.ClusterEvent.Healed;
+import io.mq.ctl.cluster.events.ClusterEvent.Reason;
+import io.mq.ctl.cluster.events.ClusterEvent.Request;
+import io.mq.ctl.cluster.events.ClusterEvent.Unblocked;
+import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
@@ -13,7 +21,6 @@ import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
-import io.mq.ctl.support.NodeNames;
 import io.mq.shared.client.CallThreads;
 import io.mq.shared.fault.Direction;
 import io.mq.shared.fault.Effect;
@@ -154,7 +161,9 @@ public final class Faults implements AutoCloseable {
     Map<NodeId, RunState> states = localStates(state);
     Set<NodeId> waiting = new TreeSet<>(isStopped(states) ? Set.of() : absent(state, states));
     waiting.retainAll(plan.nodesWithOnly(Effect::isLasting));
-    actions.ifPresent(log -> describe(plan).forEach(log::record));
+    if (actions.isPresent()) {
+      record(planned(plan), FaultBegan::new);
+    }
     var _ = file.add(List.of()); // It tells a node that is cut off of the newest members.
     long begin = System.currentTimeMillis();
     Outcome outcome =
@@ -176,7 +185,7 @@ public final class Faults implements AutoCloseable {
     }
     List<RecordedFault> recorded = file.add(faults);
     waiting.forEach(node -> outcome.defer(node, recorded));
-    return noting("has not confirmed the fault", outcome);
+    return noting(Request.FAULT, outcome);
   }
 
   private static RecordedFault asked(
@@ -192,39 +201,58 @@ public final class Faults implements AutoCloseable {
         : spec;
   }
 
-  private List<String> describe(FaultPlan plan) {
+  private static Map<NodeId, List<FaultView>> planned(FaultPlan plan) {
     Map<NodeId, List<FaultView>> planned = new TreeMap<>();
     plan.specs()
         .forEach((node, specs) ->
             planned.put(
                 node, specs.stream().map(it -> new FaultView("", it, it.leaseMillis())).toList()));
-    return FaultSummary.of(planned, cluster.get().nodeIds()).stream()
-        .map(fault ->
-            (fault.id().isPresent() ? "inject " : "")
-                + fault.text()
-                + " for "
-                + Durations.exact(fault.remainingMillis()))
-        .toList();
+    return planned;
   }
 
-  private void record(String action) {
+  private interface FaultEvent {
+    ClusterEvent of(String text, long millis, List<ClusterEvent.Part> parts);
+  }
+
+  /** Records one event for all blocked links, and one for each other fault. */
+  private void record(Map<NodeId, List<FaultView>> faults, FaultEvent event) {
+    Map<NodeId, List<FaultView>> cuts = new TreeMap<>();
+    List<Map<NodeId, List<FaultView>>> groups = new ArrayList<>(List.of(cuts));
+    new TreeMap<>(faults)
+        .forEach((node, views) -> {
+          cuts.put(node, views.stream().filter(it -> it.spec().cutsAllTraffic()).toList());
+          views.stream()
+              .filter(it -> !it.spec().cutsAllTraffic())
+              .forEach(it -> groups.add(Map.of(node, List.of(it))));
+        });
+    for (Map<NodeId, List<FaultView>> group : groups) {
+      List<FaultSummary> summaries = FaultSummary.of(group, cluster.get().nodeIds());
+      List<ClusterEvent.Part> parts = new ArrayList<>();
+      group.forEach((node, views) -> views.forEach(it -> parts.add(new ClusterEvent.Part(node, it.spec()))));
+      if (!summaries.isEmpty()) {
+        String text = String.join(", ", summaries.stream().map(FaultSummary::text).toList());
+        record(event.of(text, summaries.getFirst().remainingMillis(), parts));
+      }
+    }
+  }
+
+  private void record(ClusterEvent action) {
     actions.ifPresent(log -> log.record(action));
   }
 
   /** Records the nodes that have failed, except for those that are down. */
-  private Outcome noting(String failure, Outcome outcome) {
+  private Outcome noting(Request request, Outcome outcome) {
     if (actions.isPresent() && !outcome.failed().isEmpty()) {
       Host.of(cluster.get())
           .alive(nodes(outcome.failed().keySet()))
-          .forEach(node -> actions.get().outcome(node.id(), failure));
+          .forEach(node -> actions.get().record(new Unconfirmed(node.id(), request)));
     }
     return outcome;
   }
 
   /** Clears all faults of some nodes. */
   public Outcome heal(Collection<NodeId> nodes) {
-    record(
-        nodes.containsAll(cluster.get().nodeIds()) ? "heal" : "heal " + NodeNames.join(" ", nodes));
+    record(new Healed(List.copyOf(nodes), nodes.containsAll(cluster.get().nodeIds())));
     List<RecordedFault> marked = file.clear(fault -> nodes.contains(fault.node()));
     return clear(
         nodes,
@@ -238,7 +266,7 @@ public final class Faults implements AutoCloseable {
   /** Clears some faults, as the {@link FaultList} has them. */
   public Outcome clear(Map<NodeId, List<FaultView>> faults) {
     if (actions.isPresent()) {
-      FaultSummary.of(faults, cluster.get().nodeIds()).forEach(it -> record("clear " + it.text()));
+      record(faults, (text, _, parts) -> new FaultEnded(text, Reason.CLEARED, parts));
     }
     List<RecordedFault> marked =
         file.clear(it -> faults.getOrDefault(it.node(), List.of()).stream().anyMatch(it::matches));
@@ -275,7 +303,7 @@ public final class Faults implements AutoCloseable {
             && (outcome.succeeded().containsKey(fault.node())
                 || states.get(fault.node()) == RunState.DOWN));
     waiting.forEach(node -> outcome.defer(node, marked));
-    return noting("has not confirmed the repair", outcome);
+    return noting(Request.REPAIR, outcome);
   }
 
   private static List<String> ids(List<RecordedFault> faults, NodeId node) {
@@ -294,7 +322,13 @@ public final class Faults implements AutoCloseable {
   public Outcome unblock(Set<Link> links) {
     List<NodeId> ends =
         nodes(links.stream().map(Link::from).toList()).stream().map(NodeRecord::id).toList();
-    record("unblock " + NodeNames.join(" ", ends));
+    FaultSpec block = FaultSpec.network(new Effect.Block(), FaultSpec.DEFAULT_LEASE_MILLIS);
+    record(
+        new Unblocked(
+            links.stream()
+                .filter(link -> ends.contains(link.from()))
+                .map(link -> new ClusterEvent.Part(link.from(), block.between(List.of(link.to()))))
+                .toList()));
     ClusterState state = cluster.get();
     Map<NodeId, RunState> states = localStates(state);
     Set<NodeId> waiting = new TreeSet<>(absent(state, states));
@@ -325,7 +359,7 @@ public final class Faults implements AutoCloseable {
     } else {
       waiting.forEach(node -> outcome.failed().put(node, "is down"));
     }
-    return noting("has not confirmed the repair", outcome);
+    return noting(Request.REPAIR, outcome);
   }
 
   /** A block of several peers is replaced by one of the others, before it is cleared. */

@@ -3,6 +3,11 @@ package io.mq.ctl.cluster.fault;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.events.ClusterEvent.Note;
+import io.mq.ctl.cluster.events.ClusterEvent.Request;
+import io.mq.ctl.cluster.events.ClusterEvent.Type;
+import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
+import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.ExitFile;
 import io.mq.ctl.cluster.host.SupervisorClient;
@@ -64,13 +69,13 @@ public final class ProgramDisks extends Disks {
     boolean isAlive = cluster.host().isAlive(cluster.state().node(node));
     if (isAlive) {
       new ExitFile(cluster.folder(), node).delete();
-      cluster.actions().record("power-loss", List.of(node));
+      cluster.actions().record(Verb.POWER_LOSS, List.of(node));
     }
     try {
       return SupervisorClient.losePower(state, node, seed, tells.hosts(state));
     } catch (ClusterException e) {
       if (isAlive) {
-        cluster.actions().outcome(node, "has not confirmed the power loss");
+        cluster.actions().record(new Unconfirmed(node, Request.POWER_LOSS));
       }
       throw e;
     }
@@ -151,7 +156,8 @@ public final class ProgramDisks extends Disks {
             random);
     if (what.isPresent()) {
       ClusterFolder.writePrivately(mark(node), what.get() + "\n");
-      cluster.actions().record("fault add " + damage, List.of(node));
+      String text = "fault add " + damage + " " + node;
+      cluster.actions().record(new Note(Type.ACTION, Optional.of(node), text));
     }
     return what;
   }

@@ -4,10 +4,11 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
 import io.mq.ctl.cluster.events.EventFeed;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,11 +35,10 @@ public final class Observer implements AutoCloseable {
     feed.follow(this::onEvent);
   }
 
-  private void onEvent(NodeEvent event) {
-    boolean won = "LEADER".equals(event.role()) && event.term() != null;
-    if (won && !Instant.parse(event.at()).isBefore(begin)) {
+  private void onEvent(TimedEvent timed) {
+    if (timed.event() instanceof RoleChanged role && role.leads() && !timed.at().isBefore(begin)) {
       synchronized (wonTerms) {
-        wonTerms.add(event.term());
+        wonTerms.add(role.term());
       }
     }
   }

@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.events.ClusterEvent.Note;
+import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
+import io.mq.ctl.cluster.events.ClusterEvent.Type;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.explain.Vocabulary;
@@ -20,7 +24,7 @@ import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
-import io.mq.shared.wire.NodeEvent;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -96,10 +100,11 @@ class FrameTest {
             view(N3, Condition.DOWN, Optional.empty()));
     FaultSpec spec = FaultSpec.network(new Block(), 60_000).with(Direction.IN).between(List.of(N1));
     FaultView block = new FaultView("f1", spec, 900);
-    List<NodeEvent> list = new ArrayList<>();
+    List<TimedEvent> list = new ArrayList<>();
     for (int i = 1; i <= events; i++) {
       String at = String.format(Locale.ROOT, "2026-01-01T00:%02d:00Z", i);
-      list.add(new NodeEvent(i, at, "n1", "role", "event " + i, null, null, null, null));
+      list.add(
+          TimedEvent.of(Instant.parse(at), new Note(Type.ROLE, Optional.of(N1), "event " + i)));
     }
     return new Snapshot(
         "demo",
@@ -132,8 +137,8 @@ class FrameTest {
             view(N2, Condition.DOWN, Optional.empty()));
     Vocabulary words =
         new Vocabulary(new NodeNames(Map.of("n1", "web", "n2", "redis")), false, false);
-    NodeEvent event =
-        new NodeEvent(1, "2026-01-01T00:00:00Z", "n1", "role", "leader", "LEADER", 0L, null, null);
+    TimedEvent event =
+        new TimedEvent(0, new RoleChanged(N1, "LEADER", 0, Optional.empty(), "leader"));
     ClusterHealth health = new ClusterHealth(nodes);
     Snapshot snapshot =
         new Snapshot(

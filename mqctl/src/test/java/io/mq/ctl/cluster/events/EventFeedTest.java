@@ -6,7 +6,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -83,7 +82,8 @@ class EventFeedTest {
     NodeRecord second = node(2, new CountDownLatch(1));
     AtomicReference<ClusterState> now = new AtomicReference<>(cluster(first));
     try (EventFeed feed = new EventFeed(now::get)) {
-      feed.follow((NodeEvent event) -> heard.add(event.node() + " " + event.type()));
+      feed.follow(
+          it -> heard.add(it.event().subject().orElseThrow() + " " + it.event().type().word()));
       assertEquals("n1 role", heard.poll(120, TimeUnit.SECONDS));
 
       now.set(cluster(second));

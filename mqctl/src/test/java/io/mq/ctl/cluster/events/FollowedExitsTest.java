@@ -2,6 +2,9 @@ package io.mq.ctl.cluster.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.cluster.events.ClusterEvent.Contact;
+import io.mq.ctl.cluster.events.ClusterEvent.ContactChanged;
+import io.mq.ctl.cluster.events.ClusterEvent.Exited;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
@@ -13,6 +16,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -33,14 +37,14 @@ class FollowedExitsTest {
       ClusterState state = new ClusterState("c", "id", "secret", "token", 0, List.of(node));
       ClusterFolder folder = new ClusterFolder(path);
       folder.save(state);
-      BlockingQueue<String> texts = new LinkedBlockingQueue<>();
+      BlockingQueue<ClusterEvent> events = new LinkedBlockingQueue<>();
 
       try (Timeline timeline = new Timeline(folder, () -> state)) {
-        var _ = timeline.follow(event -> texts.add(event.text()));
-        assertEquals(EventFeed.ABSENT, texts.poll(1, TimeUnit.MINUTES));
+        var _ = timeline.follow(timed -> events.add(timed.event()));
+        assertEquals(new ContactChanged(n1, Contact.ABSENT), events.poll(1, TimeUnit.MINUTES));
         ClusterFolder.writePrivately(folder.nodeFolder(n1).resolve(NodeStart.EXIT_FILE), "3\n");
 
-        assertEquals("exits with code 3", texts.poll(1, TimeUnit.MINUTES));
+        assertEquals(new Exited(n1, OptionalInt.of(3)), events.poll(1, TimeUnit.MINUTES));
       }
     }
   }

@@ -7,6 +7,11 @@ import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.RaftEvent;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.events.ClusterEvent.Committed;
+import io.mq.ctl.cluster.events.ClusterEvent.ProgramFailed;
+import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
+import io.mq.ctl.cluster.events.TimedEvent;
+import io.mq.ctl.cluster.explain.EventText;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.trigger.Facts;
 import io.mq.ctl.support.ClusterException;
@@ -15,7 +20,6 @@ import io.mq.shared.check.Sentence;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.Checkpoint;
-import io.mq.shared.wire.NodeEvent;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,30 +150,27 @@ final class Monitor implements AutoCloseable {
             Optional.ofNullable(checkpoint.entriesHash())));
   }
 
-  private void event(NodeEvent event) {
-    if (event.type().equals("commit")) {
+  private void event(TimedEvent timed) {
+    if (timed.event() instanceof Committed) {
       return;
     }
-    long nanos = clock.nanosOf(Instant.parse(event.at()));
-    Map<String, Object> json =
-        Json.object(
-            "time", nanos, "type", event.type(), "node", event.node(), "text", event.text());
-    if (event.role() != null) {
-      json.put("role", event.role());
-      json.put("term", event.term());
-      json.put("leader", event.leader());
-    }
-    write(json);
-    if ("LEADER".equals(event.role())) {
-      countElection(event.term());
+    long nanos = clock.nanosOf(timed.at());
+    Map<String, Object> json = Json.object("time", nanos);
+    json.putAll(EventText.fields(timed));
+    json.remove("at");
+    json.values().removeIf(value -> value == null);
+    if (timed.event() instanceof RoleChanged role && role.leads()) {
+      countElection(role.term());
       // The events of other programs come from answers to status, which may be torn.
       if (announcesElections) {
-        raft.accept(new RaftEvent.Elected(nanos, event.node(), event.term()));
+        raft.accept(new RaftEvent.Elected(nanos, role.node().toString(), role.term()));
       }
     }
-    if (event.type().equals("failure")) {
-      noteBreach(Breach.Kind.PROGRAM_FAILED, event.text(), nanos);
+    if (timed.event() instanceof ProgramFailed failed) {
+      json.put("type", "failure");
+      noteBreach(Breach.Kind.PROGRAM_FAILED, failed.text(), nanos);
     }
+    write(json);
   }
 
   /** Records which links the active faults affect. */

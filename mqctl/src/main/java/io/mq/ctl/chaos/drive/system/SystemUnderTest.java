@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.drive.system;
 import io.mq.ctl.chaos.drive.load.Connector;
 import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Machines;
@@ -16,7 +17,6 @@ import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.MessageType;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
-import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -281,7 +281,7 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
    *
    * @return stops it
    */
-  Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints);
+  Runnable follow(Consumer<TimedEvent> events, Consumer<Checkpoint> checkpoints);
 
   /** Returns the version of the system, if there is a way to ask for it. */
   default Optional<String> version() {

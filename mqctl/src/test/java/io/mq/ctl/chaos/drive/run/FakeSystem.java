@@ -10,6 +10,7 @@ import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.state.NodeLog;
 import io.mq.ctl.support.ClusterException;
@@ -19,7 +20,6 @@ import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Outcome;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
-import io.mq.shared.wire.NodeEvent;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -331,7 +331,7 @@ public final class FakeSystem implements SystemUnderTest {
   }
 
   @Override
-  public Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints) {
+  public Runnable follow(Consumer<TimedEvent> events, Consumer<Checkpoint> checkpoints) {
     return () -> {};
   }
 

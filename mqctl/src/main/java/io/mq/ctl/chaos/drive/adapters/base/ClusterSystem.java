@@ -17,7 +17,9 @@ import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
+import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
 import io.mq.ctl.cluster.events.EventFeed;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.fault.Faults;
@@ -51,7 +53,6 @@ import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Progress;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.Checkpoint;
-import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -406,10 +407,10 @@ public abstract class ClusterSystem implements SystemUnderTest {
   }
 
   @Override
-  public final Runnable follow(Consumer<NodeEvent> events, Consumer<Checkpoint> checkpoints) {
+  public final Runnable follow(Consumer<TimedEvent> events, Consumer<Checkpoint> checkpoints) {
     EventFeed feed = new EventFeed(cluster::layout, checkpoints);
     feed.follow(event -> {
-      if (event.role() == null || isMember(event.node())) {
+      if (!(event.event() instanceof RoleChanged role) || isMember(role.node().toString())) {
         events.accept(event);
       }
     });

@@ -17,6 +17,9 @@ import io.mq.ctl.checker.workload.Workload;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.events.ClusterEvent.ProgramFailed;
+import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.fault.Disks;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.host.Needs;
@@ -35,11 +38,9 @@ import io.mq.shared.id.NodeId;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
 import io.mq.shared.wire.Checkpoint;
-import io.mq.shared.wire.NodeEvent;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -101,7 +102,7 @@ public final class MaelstromSystem implements SystemUnderTest {
   /** For each paused node, how many requests it has received and answered since its pause. */
   private final Map<NodeId, AtomicInteger> answersWhilePaused = new ConcurrentHashMap<>();
 
-  private volatile Consumer<NodeEvent> events = _ -> {};
+  private volatile Consumer<TimedEvent> events = _ -> {};
 
   private MaelstromSystem(
       List<String> command, int size, Workload workload, long seed, Latency latency, Set<Job> jobs)
@@ -357,28 +358,15 @@ public final class MaelstromSystem implements SystemUnderTest {
 
   private void fail(NodeId node, String reason) {
     if (failures.putIfAbsent(node, reason) == null) {
-      events.accept(event(node, "failure", reason, Role.UNKNOWN));
+      events.accept(TimedEvent.now(new ProgramFailed(node, reason)));
     }
     network.failRequests(node, reason);
   }
 
   private void changeRole(NodeId node, Role role) {
     String text = role.name().toLowerCase(Locale.ROOT) + " of term " + role.term();
-    events.accept(event(node, "role", text, role));
-  }
-
-  private static NodeEvent event(NodeId node, String type, String text, Role role) {
-    String name = role.name().isEmpty() ? null : role.name();
-    return new NodeEvent(
-        0,
-        Instant.now().toString(),
-        node.toString(),
-        type,
-        text,
-        name,
-        role.term(),
-        role.leader(),
-        null);
+    Optional<NodeId> leader = Optional.ofNullable(role.leader()).flatMap(NodeId::parseFromZero);
+    events.accept(TimedEvent.now(new RoleChanged(node, role.name(), role.term(), leader, text)));
   }
 
   /** Programs may expect clients to be called c1, c2 and so on. */
@@ -474,10 +462,10 @@ public final class MaelstromSystem implements SystemUnderTest {
   }
 
   @Override
-  public Runnable follow(Consumer<NodeEvent> follower, Consumer<Checkpoint> checkpoints) {
+  public Runnable follow(Consumer<TimedEvent> follower, Consumer<Checkpoint> checkpoints) {
     events = follower;
     failures.forEach(
-        (node, reason) -> follower.accept(event(node, "failure", reason, Role.UNKNOWN)));
+        (node, reason) -> follower.accept(TimedEvent.now(new ProgramFailed(node, reason))));
     return () -> events = _ -> {};
   }
 
