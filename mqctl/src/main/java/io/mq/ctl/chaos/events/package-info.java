@@ -8,7 +8,7 @@
  * the system needs a method in {@code Witnesses} of {@code chaos.drive.watch}. Evidence states
  * facts, and leaves judging to {@code chaos.judge}.
  *
- * <p>Import rule: values of the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os} and {@code
- * chaos.faults}. No files, clocks or threads, and no other package of {@code chaos}.
+ * <p>Import rule: values of the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os}, {@code
+ * ClusterEvent} and {@code chaos.faults}. No files, clocks or threads, and no other package of {@code chaos}.
  */
 package io.mq.ctl.chaos.events;

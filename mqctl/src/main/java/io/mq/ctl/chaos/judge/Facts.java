@@ -8,6 +8,7 @@ import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.Recovery;
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -15,8 +16,6 @@ import io.mq.ctl.support.NodeNames;
 import io.mq.shared.check.Violation;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
-import io.mq.shared.json.JsonException;
-import io.mq.shared.json.JsonObject;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +38,7 @@ import java.util.stream.Collectors;
 public record Facts(
     HistoryVerdict history,
     Evidence evidence,
-    List<JsonObject> events,
+    RunEvents events,
     Timeline timeline,
     Course.Plan plan,
     List<FaultOutcome> faults,
@@ -55,11 +54,10 @@ public record Facts(
   public static Facts of(
       HistoryVerdict history,
       Evidence evidence,
-      List<JsonObject> events,
+      RunEvents events,
       List<FaultSpan> spans,
       RaftFindings raft,
-      Optional<List<SentMessage>> messages)
-      throws JsonException {
+      Optional<List<SentMessage>> messages) {
     return new Facts(
         history,
         evidence,

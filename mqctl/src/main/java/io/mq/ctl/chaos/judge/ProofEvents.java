@@ -9,6 +9,10 @@ import io.mq.ctl.chaos.judge.Story.Event;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.events.ClusterEvent.Polled;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.finding.Status;
@@ -159,9 +163,12 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
   }
 
   private long lastUpNanos(String node) {
-    return facts.events().stream()
-        .filter(it -> it.text("node", "").equals(node) && it.text("condition", "").equals("up"))
-        .mapToLong(it -> it.number("time", 0))
+    return facts.events().all().stream()
+        .filter(it ->
+            it.event() instanceof Polled(NodeStatus status, _)
+                && status.id().toString().equals(node)
+                && status.condition() == Condition.UP)
+        .mapToLong(TimedEvent::nanos)
         .max()
         .orElse(0);
   }

@@ -94,11 +94,7 @@ public final class Stories {
         events.add(new Story.FaultEnded(fault.toNanos(), fault));
       }
     }
-    // In a system without elections, each node that is ready calls itself a leader.
-    if (facts.timeline().nodes().size() > 1
-        && facts.events().stream()
-            .anyMatch(
-                it -> it.number("term", 0) > 0 || !it.text("role", "LEADER").equals("LEADER"))) {
+    if (facts.timeline().nodes().size() > 1 && facts.events().showRoles()) {
       // A leader that misses a poll is seen again in the same term, which is no news.
       Set<List<Object>> told = new HashSet<>();
       facts.timeline().leaders().stream()

@@ -1,8 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
-import io.mq.shared.json.JsonException;
-import io.mq.shared.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,11 +22,8 @@ public record Timeline(List<String> nodes, List<Leader> leaders) {
   public record Leader(String node, long term, long fromNanos, long toNanos) {}
 
   /** Finds the leaders of a run; see {@code RunFolder.readEvents}. */
-  static Timeline of(List<JsonObject> events, List<FaultEvent> faults) throws JsonException {
-    Set<String> nodes = new LinkedHashSet<>();
-    if (!events.isEmpty()) {
-      nodes.addAll(events.getFirst().texts("nodes"));
-    }
+  static Timeline of(RunEvents events, List<FaultEvent> faults) {
+    Set<String> nodes = new LinkedHashSet<>(events.nodes());
     List<Leader> leaders = new ArrayList<>();
     Map<String, Leader> current = new LinkedHashMap<>();
     List<NodeReport> reports = NodeReport.read(events, faults);

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.store;
 
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
@@ -15,8 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.LocalDateTime;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 
 /**
@@ -131,16 +130,8 @@ public record RunFolder(Path path) {
   }
 
   /** Reads the events and states of the nodes, except for a line that was cut off. */
-  public List<JsonObject> readEvents() throws IOException {
-    List<JsonObject> read = new ArrayList<>();
-    for (String line : Files.exists(events()) ? Files.readAllLines(events()) : List.<String>of()) {
-      try {
-        read.add(Json.parse(line));
-      } catch (IOException e) {
-        break; // The run was killed.
-      }
-    }
-    return read;
+  public RunEvents readEvents() throws IOException {
+    return RunEventFile.read(events());
   }
 
   public Path verdict() {

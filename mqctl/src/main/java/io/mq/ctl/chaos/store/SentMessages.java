@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.store;
 
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -77,9 +78,8 @@ public record SentMessages(List<SentMessage> sorted, long total) {
   }
 
   /** Returns the beginning of a run, from its events. */
-  public static Instant started(List<JsonObject> events) {
-    String start = events.isEmpty() ? "" : events.getFirst().text("started", "");
-    return start.isEmpty() ? Instant.EPOCH : Instant.parse(start);
+  public static Instant started(RunEvents events) {
+    return Instant.EPOCH.plusNanos(events.startedNanos());
   }
 
   /**

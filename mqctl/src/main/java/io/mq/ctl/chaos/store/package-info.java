@@ -3,6 +3,6 @@
  * earlier releases have saved.
  *
  * <p>Import rule: the JDK, {@code shared}, {@code ctl.support}, {@code chaos.events}, the records
- * that events hold, and the workloads of {@code checker}.
+ * that events hold, {@code EventText}, and the workloads of {@code checker}.
  */
 package io.mq.ctl.chaos.store;

@@ -8,9 +8,12 @@ import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
 import io.mq.ctl.cluster.events.ClusterEvent.FaultEnded;
 import io.mq.ctl.cluster.events.ClusterEvent.FaultReported;
 import io.mq.ctl.cluster.events.ClusterEvent.Healed;
+import io.mq.ctl.cluster.events.ClusterEvent.Left;
+import io.mq.ctl.cluster.events.ClusterEvent.LinksChanged;
 import io.mq.ctl.cluster.events.ClusterEvent.MembersReported;
 import io.mq.ctl.cluster.events.ClusterEvent.Note;
 import io.mq.ctl.cluster.events.ClusterEvent.Part;
+import io.mq.ctl.cluster.events.ClusterEvent.Polled;
 import io.mq.ctl.cluster.events.ClusterEvent.ProgramFailed;
 import io.mq.ctl.cluster.events.ClusterEvent.Reason;
 import io.mq.ctl.cluster.events.ClusterEvent.Request;
@@ -79,7 +82,10 @@ final class ActionJson {
           MembersReported _,
           Committed _,
           ContactChanged _,
-          ProgramFailed _ ->
+          ProgramFailed _,
+          Polled _,
+          Left _,
+          LinksChanged _ ->
           throw new IllegalArgumentException("mqctl does not record " + event);
     };
   }

@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.events;
 
+import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.shared.fault.FaultSpec;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -141,6 +142,29 @@ public sealed interface ClusterEvent {
   /** A program has broken the protocol of a test, or has ended during it. */
   record ProgramFailed(NodeId node, String text) implements OfNode {}
 
+  /**
+   * A poll has found a node in some state, which it may have had for long.
+   *
+   * @param leader the one that the node follows, if that is known
+   */
+  record Polled(NodeStatus status, Optional<NodeId> leader) implements OfNode {
+    @Override
+    public NodeId node() {
+      return status.id();
+    }
+  }
+
+  /** A poll has found that a node is no longer a member. */
+  record Left(NodeId node) implements OfNode {}
+
+  /**
+   * The faults of a run now affect these directions of links, such as {@code n1>n2}.
+   *
+   * @param cut those on which no message passes
+   * @param slow those with any other fault
+   */
+  record LinksChanged(List<String> cut, List<String> slow) implements ClusterEvent {}
+
   /** Free text, on which nothing depends. */
   record Note(Type type, Optional<NodeId> node, String text) implements ClusterEvent {}
 
@@ -165,9 +189,10 @@ public sealed interface ClusterEvent {
       case Commanded _, FaultBegan _, Healed _, Unblocked _, ShutDown _ -> Type.ACTION;
       case FaultEnded ended -> ended.reason() == Reason.CLEARED ? Type.ACTION : Type.FAULT;
       case ReturnPlanned _, Returned _, StartFailed _, Unconfirmed _, FaultReported _ -> Type.FAULT;
-      case Exited _, ContactChanged _, ProgramFailed _ -> Type.PROCESS;
+      case Exited _, ContactChanged _, ProgramFailed _, Polled _ -> Type.PROCESS;
+      case LinksChanged _ -> Type.FAULT;
       case RoleChanged _ -> Type.ROLE;
-      case MembersReported _ -> Type.MEMBERS;
+      case MembersReported _, Left _ -> Type.MEMBERS;
       case Committed _ -> Type.COMMIT;
       case Note note -> note.type();
     };

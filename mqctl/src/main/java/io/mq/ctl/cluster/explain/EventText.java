@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.explain;
 
+import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.cluster.events.ClusterEvent;
 import io.mq.ctl.cluster.events.ClusterEvent.Commanded;
@@ -11,9 +12,12 @@ import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
 import io.mq.ctl.cluster.events.ClusterEvent.FaultEnded;
 import io.mq.ctl.cluster.events.ClusterEvent.FaultReported;
 import io.mq.ctl.cluster.events.ClusterEvent.Healed;
+import io.mq.ctl.cluster.events.ClusterEvent.Left;
+import io.mq.ctl.cluster.events.ClusterEvent.LinksChanged;
 import io.mq.ctl.cluster.events.ClusterEvent.MembersReported;
 import io.mq.ctl.cluster.events.ClusterEvent.Note;
 import io.mq.ctl.cluster.events.ClusterEvent.Part;
+import io.mq.ctl.cluster.events.ClusterEvent.Polled;
 import io.mq.ctl.cluster.events.ClusterEvent.ProgramFailed;
 import io.mq.ctl.cluster.events.ClusterEvent.Reason;
 import io.mq.ctl.cluster.events.ClusterEvent.Request;
@@ -114,6 +118,9 @@ public record EventText(Vocabulary words) {
             case LOST -> "no longer answers";
             case REGAINED -> "answers again";
           };
+      case Polled(NodeStatus status, _) -> "is " + status.condition().word();
+      case Left _ -> "is no longer a member";
+      case LinksChanged _ -> "the faults of the links have changed";
       case FaultReported(_, _, String text) -> named(text);
       case MembersReported(_, String text) -> named(text);
       case ProgramFailed(_, String text) -> named(text);

@@ -10,12 +10,14 @@ import io.mq.ctl.chaos.store.TimedLogs;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.workload.TestEnd;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.events.ClusterEvent.Polled;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.history.Operation;
-import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -99,11 +101,15 @@ public record SideEvidence(RunFolder run, Facts facts, List<Move> moves) {
     return errors;
   }
 
-  private List<Applied> polls() throws IOException {
+  private List<Applied> polls() {
     List<Applied> polls = new ArrayList<>();
-    for (JsonObject event : facts.events()) {
-      if (event.text("type", "").equals("state") && event.number("applied", -1) >= 0) {
-        polls.add(new Applied(event.number("time"), event.text("node"), event.number("applied")));
+    for (TimedEvent timed : facts.events().all()) {
+      if (timed.event() instanceof Polled(NodeStatus status, _)) {
+        status
+            .state()
+            .map(NodeStatus.State::appliedIndex)
+            .filter(index -> index >= 0)
+            .ifPresent(it -> polls.add(new Applied(timed.nanos(), status.id().toString(), it)));
       }
     }
     return polls;

@@ -2,31 +2,32 @@ package io.mq.ctl.chaos.judge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
-import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonObject;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class NodeReportTest {
 
   private static final String HEADER = "{'events':1,'nodes':['n1','n2']}";
 
-  private static List<String> read(List<FaultEvent> faults, String... lines) throws IOException {
-    List<JsonObject> events = new ArrayList<>();
-    for (String line : Stream.concat(Stream.of(HEADER), Stream.of(lines)).toList()) {
-      events.add(Json.parse(line.replace('\'', '"')));
-    }
-    return NodeReport.read(events, faults).stream()
+  @TempDir Path path;
+
+  private List<String> read(List<FaultEvent> faults, String... lines) throws IOException {
+    RunFolder folder = new RunFolder(path);
+    Files.writeString(
+        folder.events(), (HEADER + "\n" + String.join("\n", lines)).replace('\'', '"'));
+    return NodeReport.read(folder.readEvents(), faults).stream()
         .map(report ->
             "%d %s %s %s %d %s"
                 .formatted(
                     report.nanos(),
                     report.node(),
-                    report.condition(),
+                    report.condition().word(),
                     report.role(),
                     report.term(),
                     report.leader()))

@@ -2,14 +2,18 @@ package io.mq.ctl.chaos.judge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.ctl.chaos.judge.Timeline.Leader;
+import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.admin.NodeStatus;
+import io.mq.ctl.cluster.events.ClusterEvent.Polled;
+import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
-import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonObject;
-import java.io.IOException;
+import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,25 +24,24 @@ class TimelineTest {
   private static final long SECOND = 1_000_000_000;
 
   /** A state is a role, or a condition in which the node does not answer. */
-  private static Timeline timeline(IntFunction<String> n1, String others, List<FaultEvent> faults)
-      throws IOException {
-    List<JsonObject> events =
-        new ArrayList<>(List.of(Json.parse("{\"nodes\":[\"n1\",\"n2\",\"n3\"]}")));
+  private static Timeline timeline(IntFunction<String> n1, String others, List<FaultEvent> faults) {
+    List<TimedEvent> events = new ArrayList<>();
     for (int second = 0; second < 20; second++) {
       events.add(poll(second, "n1", n1.apply(second)));
       events.add(poll(second, "n2", second < 5 ? "silent" : "leader"));
       events.add(poll(second, "n3", others));
     }
-    return Timeline.of(events, faults);
+    return Timeline.of(new RunEvents(0, List.of("n1", "n2", "n3"), events), faults);
   }
 
-  private static JsonObject poll(int second, String node, String state) {
-    Map<String, Object> event =
-        Json.object("time", second * SECOND, "node", node, "condition", state);
-    if (state.equals("leader") || state.equals("follower")) {
-      event.putAll(Map.of("condition", "up", "role", state));
-    }
-    return new JsonObject(event);
+  private static TimedEvent poll(int second, String node, String state) {
+    NodeId id = NodeId.parse(node).orElseThrow();
+    String word = state.toUpperCase(Locale.ROOT);
+    NodeStatus status =
+        state.equals("leader") || state.equals("follower")
+            ? new NodeStatus(id, Condition.UP, Optional.of(new NodeStatus.State(word, 0)))
+            : new NodeStatus(id, Condition.valueOf(word), Optional.empty());
+    return new TimedEvent(second * SECOND, new Polled(status, Optional.empty()));
   }
 
   private static List<FaultEvent> fault(String kind, double from, double to) {
@@ -49,7 +52,7 @@ class TimelineTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"down", "silent"})
-  void a_node_that_restarts_does_not_lead_its_old_term(String afterTheKill) throws IOException {
+  void a_node_that_restarts_does_not_lead_its_old_term(String afterTheKill) {
     Timeline timeline =
         timeline(
             second -> second < 3 ? "leader" : second == 3 ? afterTheKill : "silent",

@@ -5,20 +5,23 @@ import io.mq.ctl.chaos.drive.nemesis.Replicas;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.events.Breach;
 import io.mq.ctl.chaos.events.RaftEvent;
+import io.mq.ctl.chaos.store.RunEventFile;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
+import io.mq.ctl.cluster.events.ClusterEvent;
 import io.mq.ctl.cluster.events.ClusterEvent.Committed;
+import io.mq.ctl.cluster.events.ClusterEvent.Left;
+import io.mq.ctl.cluster.events.ClusterEvent.LinksChanged;
+import io.mq.ctl.cluster.events.ClusterEvent.Polled;
 import io.mq.ctl.cluster.events.ClusterEvent.ProgramFailed;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
 import io.mq.ctl.cluster.events.TimedEvent;
-import io.mq.ctl.cluster.explain.EventText;
 import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.ctl.cluster.trigger.Facts;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.check.Sentence;
 import io.mq.shared.id.NodeId;
-import io.mq.shared.json.Json;
 import io.mq.shared.wire.Checkpoint;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -72,8 +75,7 @@ final class Monitor implements AutoCloseable {
     this.file = file;
     this.out = Files.newBufferedWriter(file);
     this.poller = Thread.ofVirtual().name("monitor").unstarted(this::pollRepeatedly);
-    List<String> nodes = system.nodes().stream().map(NodeId::toString).toList();
-    write(Json.object("events", 1, "started", clock.start().toString(), "nodes", nodes));
+    write(RunEventFile.header(clock.start(), system.nodes()));
   }
 
   void start() {
@@ -89,24 +91,13 @@ final class Monitor implements AutoCloseable {
   private void poll() {
     SystemStatus status = system.status();
     long nanos = clock.nanos();
-    List<String> present = status.nodes().stream().map(node -> node.id().toString()).toList();
+    List<NodeId> present = status.nodes().stream().map(NodeStatus::id).toList();
     for (NodeStatus node : last.nodes()) {
-      if (!present.contains(node.id().toString())) {
-        write(stateEvent(nanos, node, "gone"));
+      if (!present.contains(node.id())) {
+        write(nanos, new Left(node.id()));
       }
     }
-    for (NodeStatus node : status.nodes()) {
-      Map<String, Object> event = stateEvent(nanos, node, node.condition().word());
-      node.state()
-          .ifPresent(state -> {
-            event.put("role", state.role());
-            event.put("term", state.term());
-            event.put("commit", state.commitIndex());
-            event.put("applied", state.appliedIndex());
-            event.put("hash", state.hash());
-          });
-      write(event);
-    }
+    status.nodes().forEach(node -> write(nanos, new Polled(node, Optional.empty())));
     for (NodeStatus node : status.nodes()) {
       if (node.claimsToLead()) {
         countElection(node.term());
@@ -120,11 +111,6 @@ final class Monitor implements AutoCloseable {
     }
     replicas.see(status, nanos);
     last = status;
-  }
-
-  private static Map<String, Object> stateEvent(long nanos, NodeStatus node, String condition) {
-    return Json.object(
-        "time", nanos, "type", "state", "node", node.id().toString(), "condition", condition);
   }
 
   private void countElection(long term) {
@@ -155,10 +141,7 @@ final class Monitor implements AutoCloseable {
       return;
     }
     long nanos = clock.nanosOf(timed.at());
-    Map<String, Object> json = Json.object("time", nanos);
-    json.putAll(EventText.fields(timed));
-    json.remove("at");
-    json.values().removeIf(value -> value == null);
+    write(nanos, timed.event());
     if (timed.event() instanceof RoleChanged role && role.leads()) {
       countElection(role.term());
       // The events of other programs come from answers to status, which may be torn.
@@ -167,18 +150,13 @@ final class Monitor implements AutoCloseable {
       }
     }
     if (timed.event() instanceof ProgramFailed failed) {
-      json.put("type", "failure");
       noteBreach(Breach.Kind.PROGRAM_FAILED, failed.text(), nanos);
     }
-    write(json);
   }
 
   /** Records which links the active faults affect. */
   void changeLinks(List<FaultPlan> active) {
-    Map<String, Object> event = Json.object("time", clock.nanos(), "type", "links");
-    event.put("cut", links(active, true));
-    event.put("slow", links(active, false));
-    write(event);
+    write(clock.nanos(), new LinksChanged(links(active, true), links(active, false)));
   }
 
   private List<String> links(List<FaultPlan> active, boolean cut) {
@@ -188,13 +166,17 @@ final class Monitor implements AutoCloseable {
         .toList();
   }
 
-  private void write(Map<String, Object> event) {
+  private void write(long nanos, ClusterEvent event) {
+    write(RunEventFile.line(new TimedEvent(nanos, event)));
+  }
+
+  private void write(String line) {
     synchronized (out) {
       if (closed) {
         return; // A thread that follows a node may deliver one more event after it was stopped.
       }
       try {
-        out.write(Json.write(event));
+        out.write(line);
         out.write('\n');
       } catch (IOException e) {
         throw ClusterException.failed("cannot write " + file + ": " + e.getMessage() + ".");

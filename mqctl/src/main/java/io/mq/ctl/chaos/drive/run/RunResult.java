@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.drive.run;
 
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.chaos.events.TimedLine;
 import io.mq.ctl.chaos.judge.DiskFindings;
@@ -32,7 +33,6 @@ import io.mq.shared.check.CheckSettings;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -78,7 +78,7 @@ public record RunResult(
     History history = folder.readHistory();
     HistoryVerdict checked =
         HistoryVerdict.check(history, CheckSettings.DEFAULT.withMinimum(plan.minimum()));
-    List<JsonObject> events = folder.readEvents();
+    RunEvents events = folder.readEvents();
     RaftFindings raft = new RaftFindings();
     RaftEventFile.read(folder, raft);
     Optional<List<SentMessage>> messages = Optional.empty();

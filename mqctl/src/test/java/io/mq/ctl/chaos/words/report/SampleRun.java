@@ -58,7 +58,7 @@ final class SampleRun {
         {"time":20000000,"type":"state","node":"n3","condition":"up","role":"FOLLOWER","term":3}
         {"time":4100000000,"type":"state","node":"n1","condition":"paused"}
         {"time":4500000000,"type":"role","node":"n2","role":"LEADER","term":4}
-        {"time":6100000000,"type":"state","node":"n1","condition":"up","role":"FOLLOWER"}
+        {"time":6100000000,"type":"state","node":"n1","condition":"up","role":"FOLLOWER","term":3}
         """);
     Files.writeString(folder.schedule(), "seed: 5\nduration: 10s\nfaults: []\n");
     Files.writeString(folder.verdict(), wrong ? convicted(first, second) : SOUND);
