@@ -2,6 +2,7 @@ package io.mq.ctl.e2e;
 
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Browser;
@@ -190,7 +191,7 @@ class UiIT {
     page.drag(500, 420, 1390, 420);
     page.click("#menu button");
     // The links show as cut before all nodes have the fault, and a heal could overtake it.
-    page.awaitTrue("/^Cut /.test(%s) && /6 links are cut/.test(%s)".formatted(TOLD, TO_MEND));
+    page.awaitTrue("/^Cut /.test(%s) && /^partition .*, for another/.test(%s)".formatted(TOLD, TO_MEND));
     mend();
 
     page.click("#client");
@@ -235,13 +236,11 @@ class UiIT {
       assertEquals(List.of(), page.crowdedNodes());
 
       page.keys("1", "Enter", "s", "2", "s");
-      page.awaitTrue("/^Cut /.test(%s) && /6 links are cut/.test(%s)".formatted(TOLD, TO_MEND));
+      page.awaitTrue("/^Cut /.test(%s) && /^partition .*, for another/.test(%s)".formatted(TOLD, TO_MEND));
       assertTrue(page.reach("#mend button"));
       assertTrue(page.reach("#causes button"));
 
-      // An event of the last seconds counts as the present, so the click needs an older one.
-      String oldest = "document.querySelector('#causes li:last-child button')";
-      page.awaitTrue("live.end - %s.dataset.t > 3000 && !%1$s.click()".formatted(oldest));
+      page.evaluate("document.querySelector('#causes li:last-child button').click()");
       assertTrue(page.reach("#present"));
       page.click("#present");
       page.awaitTrue("document.getElementById('present').hidden");
@@ -252,15 +251,49 @@ class UiIT {
   }
 
   @Test
+  void a_click_on_an_event_shows_what_it_says_and_the_repairs_are_those_of_fault_list()
+      throws Exception {
+    show(Browser.Window.DESKTOP);
+    try {
+      page.awaitTrue(LEADS);
+      mqctl.run("partition n1 | n2 n3 n4 n5").done();
+      mqctl.run("pause n5 --for 30m").done();
+      page.awaitTrue(
+          "/n5 is paused, for another [23].*partition n1 .*, for another/s.test(%s)"
+              .formatted(TO_MEND));
+      // The list has only the latest events, and elections may push this one out of it.
+      page.awaitTrue(
+          """
+          (() => {
+            const event = live.recording.notable.findLast(({says}) => /^partition n1/.test(says));
+            const button = document.querySelector('#causes button');
+            if (!event || !button) return false;
+            button.dataset.t = event.t;
+            button.click();
+            return true;
+          })()\
+          """);
+
+      assertTrue(page.evaluate(SAYS).toString().startsWith("partition n1"));
+      assertEquals(true, page.evaluate("live.state.cut.length === 8"));
+      assertFalse(page.evaluate(LABEL.formatted("n5")).toString().contains("paused"));
+      assertEquals(Optional.empty(), page.error());
+    } finally {
+      mqctl.run("resume all").done();
+      mqctl.run("heal").done();
+    }
+  }
+
+  @Test
   void when_the_text_beside_a_button_changes_then_the_button_keeps_the_focus() throws Exception {
     show(Browser.Window.DESKTOP);
     try {
       mqctl.run("fault add block --from n1 --to n2").done();
-      page.awaitTrue("/1 link is cut/.test(%s)".formatted(TO_MEND));
+      page.awaitTrue("/^n1 -> n2 blocked, for another/.test(%s)".formatted(TO_MEND));
       page.evaluate("document.querySelector('#mend button').focus()");
 
       mqctl.run("fault add block --from n1 --to n3").done();
-      page.awaitTrue("/2 links are cut/.test(%s)".formatted(TO_MEND));
+      page.awaitTrue("/n3 blocked, for another/.test(%s)".formatted(TO_MEND));
 
       assertEquals(true, page.evaluate("document.activeElement.matches('#mend button')"));
     } finally {

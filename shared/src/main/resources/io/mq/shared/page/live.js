@@ -13,8 +13,9 @@ const MOST_EVENTS = 8;
 const MOST_REASONS = 3;
 const PRE_VOTE = '“may I?” is a pre-vote: the node asks if it could win an election';
 const MOST_TOPICS = 3;
+const REPAIR_LABELS = {start: 'Start', resume: 'Resume', heal: 'Mend'};
 
-/** Whoever looks at the last seconds looks at the present. */
+/** Whoever drags to the last seconds looks at the present. */
 const PRESENT_MILLIS = 2500;
 
 /** Changes an element only if needed, so that a selection stays. A button keeps its focus. */
@@ -27,8 +28,6 @@ function fill(id, html) {
   const twin = focused && [...element.querySelectorAll('button')].find((button) => button.isEqualNode(focused));
   if (twin) twin.focus({preventScroll: true});
 }
-
-const and = (names) => names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names[names.length - 1]}`;
 
 /** Returns a sentence of its own for each part of "No leader is possible: ...". */
 function split(verdict) {
@@ -144,31 +143,23 @@ class Live {
     const event = this.recording.headline(this.count);
     fill('when', `${this.time(t)}, ${Math.round((this.end - t) / 1000)} s ago`);
     fill('says', event ? escape(event.says) : 'Nothing is known of that time.');
-    const gaps = t < this.now.openedAt ? 'This was before mqctl ui started, so the picture shows only roles, and no faults.' : '';
+    const gaps = t < this.now.openedAt ? 'This was before mqctl ui started, so the picture shows no logs, and only the faults that were injected with mqctl.' : '';
     fill('why', escape([event && event.why, gaps].filter(Boolean).join(' ')));
     const causes = event ? this.recording.causes(event, MOST_EVENTS / 2) : [];
     fill('causes', causes.map((cause) => `<li><button data-t="${cause.t}">${escape(cause.says)}</button></li>`).join(''));
     fill('mend', '');
   }
 
-  /** Lists what is broken, each with the command that repairs it. */
+  /** Lists the faults as `mqctl fault list` does, with the commands that repair them. */
   offerRepairs() {
-    const {nodes, cut, slow, impaired} = this.state;
-    const names = this.now.nodes.filter((name) => nodes[name]);
-    const down = names.filter((name) => isDown(nodes[name].role));
-    const paused = names.filter((name) => impaired[name] && impaired[name].how === 'paused');
-    const are = (list) => `${and(list.map((name) => this.nameOf(name)))} ${list.length > 1 ? 'are' : 'is'}`;
-    const items = [];
-    if (down.length) items.push([`${are(down)} down`, 'Start', ['start', ...down]]);
-    if (paused.length) items.push([`${are(paused)} paused`, 'Resume', ['resume', ...paused]]);
-    if (this.now.faultMillis) {
-      const links = new Set([...cut, ...slow].map((way) => way.split('>').sort().join())).size;
-      const what = links ? `${links} ${links > 1 ? 'links are' : 'link is'} ${cut.length ? 'cut' : 'slow'}` : 'A disk or clock is broken';
-      const minutes = Math.ceil(this.now.faultMillis / 60_000);
-      items.push([`${what} for another ${minutes > 1 ? `${minutes} minutes` : 'minute'}`, 'Mend', ['heal']]);
-    }
-    fill('mend', items.map(([text, label, words]) =>
-      `<li>${text}<button data-words="${escape(JSON.stringify(words))}">${label}</button></li>`).join(''));
+    const {repairs} = this.now;
+    fill('mend', repairs.map(({words}) =>
+      `<li><span></span><button data-words="${escape(JSON.stringify(words))}">${REPAIR_LABELS[words[0]]}</button></li>`).join(''));
+    // The times count down, which must not replace a button in the middle of a click.
+    byId('mend').querySelectorAll('span').forEach((span, i) => {
+      const text = repairs[i].lines.join('\n');
+      if (span.textContent !== text) span.textContent = text;
+    });
   }
 
   showFigures(t) {
@@ -186,12 +177,19 @@ class Live {
     this.draw();
   }
 
+  /** Looks back at the moment of an event, however recent it is. */
+  seekEvent(t) {
+    this.past = t;
+    this.draw();
+  }
+
   /** Goes to the event before or after the moment that is shown. */
   step(direction) {
     const {notable} = this.recording;
     const t = this.past === null ? this.end : this.past;
     const next = direction > 0 ? notable.find((event) => event.t > t + 1e-6) : notable.filter((event) => event.t < t - 1e-6).pop();
-    this.seek(next ? next.t : direction > 0 ? null : t);
+    if (next) this.seekEvent(next.t);
+    else if (direction > 0) this.seek(null);
   }
 
   // What the reader does.
@@ -293,7 +291,7 @@ class Live {
     listenToTheme(() => this.draw());
     byId('causes').onclick = (event) => {
       const button = event.target.closest('button');
-      if (button) this.seek(Number(button.dataset.t));
+      if (button) this.seekEvent(Number(button.dataset.t));
     };
     byId('mend').onclick = (event) => {
       const {words} = event.target.dataset;

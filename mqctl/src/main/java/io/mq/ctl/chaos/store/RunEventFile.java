@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -105,7 +104,7 @@ public final class RunEventFile {
       } else {
         nodes = json.texts("nodes");
         Instant started = json.has("started") ? Instant.parse(json.text("started")) : Instant.EPOCH;
-        startedNanos = ChronoUnit.NANOS.between(Instant.EPOCH, started);
+        startedNanos = TimedEvent.epochNanos(started);
       }
     }
     return new RunEvents(startedNanos, nodes, events);

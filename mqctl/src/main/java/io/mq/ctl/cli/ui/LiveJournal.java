@@ -13,22 +13,28 @@ final class LiveJournal implements AutoCloseable {
 
   static final int CAPACITY = 6_000;
 
+  private static final long SENTENCE_NANOS = 1_000;
+
   private final ArrayDeque<JournalEvent> events = new ArrayDeque<>();
 
   /** The last dropped state of each node and of the network, so that no page starts without it. */
   private final Map<String, JournalEvent> before = new LinkedHashMap<>();
 
   private long lastId;
-  private long lastNanos;
+  private long earliestNanos;
   private String summary = "{}";
   private long summaries;
   private boolean closed;
 
-  /** Adds an event and returns its id. Events never go back in time. */
+  /**
+   * Adds an event and returns its id. Events never go back in time. Whatever follows a sentence is
+   * later than it, so that a page which goes to a sentence shows nothing that came after it.
+   */
   synchronized long add(long cause, long atNanos, String who, String says, Detail detail) {
     lastId++;
-    lastNanos = Math.max(lastNanos, atNanos);
-    events.add(new JournalEvent(lastId, cause, lastNanos, who, "", says, "", detail));
+    long nanos = Math.max(earliestNanos, atNanos);
+    earliestNanos = says.isEmpty() ? nanos : nanos + SENTENCE_NANOS;
+    events.add(new JournalEvent(lastId, cause, nanos, who, "", says, "", detail));
     if (events.size() > CAPACITY) {
       drop(events.remove());
     }

@@ -80,7 +80,7 @@ public final class UiServer implements AutoCloseable {
   private final LiveJournal journal = new LiveJournal();
   private final PageAccess access = new PageAccess();
   private final Semaphore pages = new Semaphore(MAX_PAGES);
-  private final ClusterObserver observer;
+  private final LiveView view;
   private final Probe probe;
   private final CommandRunner client;
   private final CommandRunner operator;
@@ -127,8 +127,8 @@ public final class UiServer implements AutoCloseable {
           "cannot listen on port %s: choose another --port, or none for any free one."
               .formatted(port));
     }
-    this.observer = new ClusterObserver(cluster::state, journal);
-    this.probe = new Probe(cluster, observer::polled, observer::happened);
+    this.view = new LiveView(cluster::state, journal);
+    this.probe = new Probe(cluster, view::polled, view::happened);
   }
 
   private void configure(JavalinConfig config) {
@@ -228,7 +228,7 @@ public final class UiServer implements AutoCloseable {
       return client.run(words, new PrintWriter(out), new PrintWriter(err));
     }
     Cell cell = new Cell(0, name, puts ? words.getLast() : "");
-    long number = observer.began(words, cell);
+    long number = view.began(words, cell);
     int status = client.run(words, new PrintWriter(out), new PrintWriter(err));
     String outcome =
         switch (status) {
@@ -236,7 +236,7 @@ public final class UiServer implements AutoCloseable {
           case 5 -> "unknown";
           default -> "failed";
         };
-    observer.ended(
+    view.ended(
         number, puts ? cell : new Cell(0, name, out.toString().replaceFirst("\n\\z", "")), outcome);
     return status;
   }
@@ -307,6 +307,6 @@ public final class UiServer implements AutoCloseable {
     journal.close();
     javalin.stop();
     probe.close();
-    observer.close();
+    view.close();
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Job: the live view of a cluster in the browser, {@code mqctl ui}. {@code ClusterObserver} turns
+ * Job: the live view of a cluster in the browser, {@code mqctl ui}. {@code LiveView} turns
  * the timeline and the states of the nodes into a journal, {@code LiveJournal} keeps its last
  * minutes, and {@code UiServer} sends them to the page, which is in {@code shared.page}.
  *

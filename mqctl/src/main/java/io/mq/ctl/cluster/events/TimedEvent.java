@@ -11,7 +11,11 @@ import java.time.temporal.ChronoUnit;
 public record TimedEvent(long nanos, ClusterEvent event) {
 
   public static TimedEvent of(Instant at, ClusterEvent event) {
-    return new TimedEvent(ChronoUnit.NANOS.between(Instant.EPOCH, at), event);
+    return new TimedEvent(epochNanos(at), event);
+  }
+
+  public static long epochNanos(Instant at) {
+    return ChronoUnit.NANOS.between(Instant.EPOCH, at);
   }
 
   public static TimedEvent now(ClusterEvent event) {

@@ -73,6 +73,11 @@ public record FaultList(
     public String word() {
       return isPaused ? "paused" : "down";
     }
+
+    public Row row() {
+      return new Row(
+          node + " is " + word(), State.ACTIVE, remainingMillis, Optional.empty(), Optional.empty());
+    }
   }
 
   /**
@@ -230,15 +235,7 @@ public record FaultList(
   /** Returns the faults, and then the nodes that are paused or down. */
   public List<Row> rows() {
     List<Row> rows = new ArrayList<>(rowsOfFaults());
-    for (Absence absence : absences) {
-      rows.add(
-          new Row(
-              absence.node() + " is " + absence.word(),
-              State.ACTIVE,
-              absence.remainingMillis(),
-              Optional.empty(),
-              Optional.empty()));
-    }
+    absences.forEach(absence -> rows.add(absence.row()));
     return rows;
   }
 

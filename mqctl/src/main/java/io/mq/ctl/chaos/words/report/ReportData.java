@@ -5,6 +5,7 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Evidence;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.ctl.chaos.store.EvidenceFile;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.store.SavedFaults;
@@ -50,7 +51,7 @@ record ReportData(String journal, String run) {
   static ReportData read(RunFolder folder) throws IOException {
     History history = HistoryReader.read(folder.history());
     JsonObject verdict = folder.readVerdict();
-    List<JsonObject> events = folder.readEvents();
+    RunEvents events = folder.readEvents();
     Evidence evidence = Files.exists(folder.evidence()) ? EvidenceFile.read(folder) : Evidence.NONE;
     NodeNames names = Course.Name.all(evidence.all(Course.Name.class));
     List<Exit> exits = evidence.all(Exit.class);
@@ -62,7 +63,7 @@ record ReportData(String journal, String run) {
     List<FaultSpan> spans = SavedFaults.read(history, evidence);
     String journal =
         RunJournal.write(
-            withExits(events, exits), exits, history.faults(), spans, findings, messages, wording);
+            events, exits, history.faults(), spans, findings, messages, wording);
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
     addVerdict(run, verdict);
@@ -112,18 +113,6 @@ record ReportData(String journal, String run) {
         + (others.isEmpty()
             ? ""
             : "\n# Variables that were set, and may matter: " + String.join(", ", others));
-  }
-
-  /** A run ends so soon after an exit that no poll may have seen the node down by its last test. */
-  private static List<JsonObject> withExits(List<JsonObject> events, List<Exit> exits) {
-    List<JsonObject> all = new ArrayList<>(events);
-    for (Exit it : exits) {
-      if (!it.isRestarted()) {
-        all.add(
-            new JsonObject(Json.object("time", it.time(), "node", it.node(), "condition", "down")));
-      }
-    }
-    return all;
   }
 
   /** Returns when something went wrong, or else when faults began. */

@@ -1,7 +1,10 @@
 package io.mq.ctl.chaos.words.report;
 
+import static io.mq.ctl.cluster.picture.ClusterPicture.NOBODY;
+
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.events.RunEvents;
 import io.mq.ctl.chaos.events.SentMessage;
 import io.mq.ctl.chaos.judge.NodeReport;
 import io.mq.ctl.chaos.judge.Story;
@@ -11,16 +14,16 @@ import io.mq.ctl.chaos.words.StoryText;
 import io.mq.ctl.chaos.words.Wording;
 import io.mq.ctl.checker.txn.Transactions;
 import io.mq.ctl.checker.workload.TestsWorkload;
+import io.mq.ctl.cluster.events.TimedEvent;
+import io.mq.ctl.cluster.picture.ClusterPicture;
+import io.mq.ctl.cluster.picture.ClusterPicture.Stroke;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
 import io.mq.shared.history.Operation.Kind;
 import io.mq.shared.journal.JournalEvent;
 import io.mq.shared.journal.JournalEvent.Cell;
 import io.mq.shared.journal.JournalEvent.Detail;
-import io.mq.shared.journal.JournalEvent.NodeState;
 import io.mq.shared.journal.JournalWriter;
-import io.mq.shared.json.JsonObject;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -28,6 +31,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -35,9 +39,6 @@ import java.util.Set;
  * operations that prove them.
  */
 final class RunJournal {
-
-  /** Who does what no node or client does. */
-  private static final String NOBODY = "!!";
 
   private final List<JournalEvent> events = new ArrayList<>();
   private final Wording wording;
@@ -48,24 +49,18 @@ final class RunJournal {
 
   /** Returns the journal as JSON. */
   static String write(
-      List<JsonObject> recorded,
+      RunEvents recorded,
       List<Exit> exits,
       List<FaultEvent> faults,
       List<FaultSpan> spans,
       List<Highlight> findings,
       SentMessages messages,
-      Wording wording)
-      throws IOException {
+      Wording wording) {
     RunJournal journal = new RunJournal(wording);
     journal.addFaults(spans);
     journal.addExits(exits);
-    journal.addNodes(NodeReport.read(recorded, faults));
-    for (JsonObject event : recorded) {
-      if (event.text("type", "").equals("links")) {
-        Detail links = new Detail.LinksChanged(event.texts("cut"), event.texts("slow"));
-        journal.add(0, event.number("time"), NOBODY, "", links);
-      }
-    }
+    journal.addPicture(
+        NodeReport.read(recorded, faults), RunPicture.events(recorded, spans, exits));
     journal.addMessages(messages);
     journal.addFindings(findings);
     return journal.write();
@@ -122,50 +117,48 @@ final class RunJournal {
     }
   }
 
-  private void addNodes(List<NodeReport> reports) {
-    Map<String, NodeReport> last = new HashMap<>();
+  private void addPicture(List<NodeReport> reports, List<TimedEvent> others) {
     // In a system without a leader, every node that is ready reports that role.
     boolean hasRoles =
         reports.stream()
             .anyMatch(each -> each.term() > 0 || !List.of("", "leader").contains(each.role()));
     boolean hasElections =
         hasRoles && reports.stream().map(NodeReport::node).distinct().count() > 1;
+    record Told(TimedEvent timed, String says) {}
+    List<Told> all = new ArrayList<>();
+    Map<String, NodeReport> last = new HashMap<>();
     for (NodeReport report : reports) {
-      String node = report.node();
-      NodeReport before = last.put(node, report);
-      boolean isNew = before == null;
-      if (isNew || !before.state().equals(report.state())) {
-        boolean isElected =
-            report.leads() && (isNew || !before.leads() || before.term() != report.term());
-        boolean isBack = isElected || (!isNew && before.isDown() && !report.isDown());
-        String says =
-            isElected && hasElections
-                ? says(new Story.Leads(report.nanos(), node, report.term()))
-                : isBack ? wording.name(node) + " is up." : "";
-        add(0, report.nanos(), node, says, new Detail.NodeChanged(state(report, hasRoles)));
-      }
-      if (!isNew && !before.condition().equals(report.condition())) {
-        addCondition(before, report);
-      }
+      Optional<NodeReport> before = Optional.ofNullable(last.put(report.node(), report));
+      all.add(new Told(report.asEvent(), news(before, report, hasElections)));
     }
+    others.forEach(timed -> all.add(new Told(timed, "")));
+    all.sort(Comparator.comparingLong(told -> told.timed().nanos()));
+    ClusterPicture picture = new ClusterPicture(ClusterPicture.Page.REPORT, hasRoles, List.of());
+    all.forEach(told -> addStrokes(told.timed(), told.says(), picture.draw(told.timed())));
   }
 
-  private void addCondition(NodeReport before, NodeReport report) {
-    if (before.isDisturbed()) {
-      Detail end = new Detail.Impaired(report.node(), before.condition(), report.nanos());
-      add(0, report.nanos(), report.node(), "", end);
+  private String news(Optional<NodeReport> before, NodeReport report, boolean hasElections) {
+    boolean hasLed = before.filter(it -> it.leads() && it.term() == report.term()).isPresent();
+    boolean isElected = report.leads() && !hasLed;
+    if (isElected && hasElections) {
+      return says(new Story.Leads(report.nanos(), report.node(), report.term()));
     }
-    if (report.isDisturbed()) {
-      Detail begin = new Detail.Impaired(report.node(), report.condition(), Long.MAX_VALUE);
-      add(0, report.nanos(), report.node(), "", begin);
-    }
+    boolean isBack = before.filter(NodeReport::isDown).isPresent() && !report.isDown();
+    return isElected || isBack ? wording.name(report.node()) + " is up." : "";
   }
 
-  private static NodeState state(NodeReport report, boolean hasRoles) {
-    String role = report.isDown() ? "down" : hasRoles ? report.role() : "";
-    String membership = report.condition().equals("gone") ? "removed" : "voter";
-    return new NodeState(
-        role, report.term(), "", report.leader(), membership, 0, 0, List.of(), 0, 0, 0, List.of());
+  /** The page marks an election by the change of the node that carries its sentence. */
+  private void addStrokes(TimedEvent timed, String says, List<Stroke> strokes) {
+    String untold = says;
+    for (Stroke stroke : strokes) {
+      boolean carries = stroke.detail() instanceof Detail.NodeChanged;
+      add(0, stroke.nanos(), stroke.who(), carries ? untold : "", stroke.detail());
+      untold = carries ? "" : untold;
+    }
+    if (!untold.isEmpty()) {
+      String node = timed.event().subject().orElseThrow().toString();
+      add(0, timed.nanos(), node, untold, new Detail.Nothing());
+    }
   }
 
   private void addMessages(SentMessages messages) {
