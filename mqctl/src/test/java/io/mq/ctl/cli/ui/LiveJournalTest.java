@@ -19,6 +19,19 @@ class LiveJournalTest {
   private final LiveJournal journal = new LiveJournal();
 
   @Test
+  void a_late_event_gets_a_time_of_its_own_after_a_sentence() throws Exception {
+    try (LiveJournal late = new LiveJournal()) {
+      late.add(0, 5_000_000, "n1", "n1 asks for votes.", new Detail.Nothing());
+      late.add(0, 1_000_000, "n1", "n1 is elected.", new Detail.Nothing());
+
+      JsonObject sent = Json.parse(late.read().next(0).orElseThrow()).object("journal");
+      assertEquals(
+          List.of(5L, 5.001),
+          sent.objects("events").stream().map(event -> event.fields().get("t")).toList());
+    }
+  }
+
+  @Test
   void a_page_that_keeps_up_gets_each_event_once() throws Exception {
     journal.add(0, 1, "you", "first", new Detail.Nothing());
     LiveJournal.Reader page = journal.read();
