@@ -191,7 +191,8 @@ class UiIT {
     page.drag(500, 420, 1390, 420);
     page.click("#menu button");
     // The links show as cut before all nodes have the fault, and a heal could overtake it.
-    page.awaitTrue("/^Cut /.test(%s) && /^partition .*, for another/.test(%s)".formatted(TOLD, TO_MEND));
+    page.awaitTrue(
+        "/^Cut /.test(%s) && /^partition .*, for another/.test(%s)".formatted(TOLD, TO_MEND));
     mend();
 
     page.click("#client");
@@ -236,7 +237,8 @@ class UiIT {
       assertEquals(List.of(), page.crowdedNodes());
 
       page.keys("1", "Enter", "s", "2", "s");
-      page.awaitTrue("/^Cut /.test(%s) && /^partition .*, for another/.test(%s)".formatted(TOLD, TO_MEND));
+      page.awaitTrue(
+          "/^Cut /.test(%s) && /^partition .*, for another/.test(%s)".formatted(TOLD, TO_MEND));
       assertTrue(page.reach("#mend button"));
       assertTrue(page.reach("#causes button"));
 

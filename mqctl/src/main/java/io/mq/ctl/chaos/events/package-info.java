@@ -9,6 +9,7 @@
  * facts, and leaves judging to {@code chaos.judge}.
  *
  * <p>Import rule: values of the JDK, {@code shared}, {@code ctl.support}, {@code ctl.os}, {@code
- * ClusterEvent} and {@code chaos.faults}. No files, clocks or threads, and no other package of {@code chaos}.
+ * ClusterEvent} and {@code chaos.faults}. No files, clocks or threads, and no other package of
+ * {@code chaos}.
  */
 package io.mq.ctl.chaos.events;

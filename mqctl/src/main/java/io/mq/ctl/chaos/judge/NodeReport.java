@@ -29,7 +29,13 @@ import java.util.concurrent.TimeUnit;
  * @param leader the leader that the node follows; empty if unknown
  */
 public record NodeReport(
-    long nanos, String node, Condition condition, boolean hasLeft, String role, long term, String leader) {
+    long nanos,
+    String node,
+    Condition condition,
+    boolean hasLeft,
+    String role,
+    long term,
+    String leader) {
 
   /** Polls may return so late what a node said before it stopped. */
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -49,9 +55,9 @@ public record NodeReport(
     List<NodeReport> reports = new ArrayList<>();
     for (TimedEvent event : sorted) {
       String node = event.event().subject().orElseThrow().toString();
-      NodeReport before = last.getOrDefault(node, new NodeReport(0, node, Condition.UP, false, "", 0, ""));
-      boolean isNewProcess =
-          before.isDown() || before.wasRestarted(event.nanos(), faults);
+      NodeReport before =
+          last.getOrDefault(node, new NodeReport(0, node, Condition.UP, false, "", 0, ""));
+      boolean isNewProcess = before.isDown() || before.wasRestarted(event.nanos(), faults);
       NodeReport next = (isNewProcess ? before.withoutRole() : before).with(event);
       if (!last.containsKey(node) && events.nodes().contains(node)) {
         next = next.at(Math.min(0, next.nanos())); // The first poll is a little later.
@@ -140,7 +146,8 @@ public record NodeReport(
   /** Returns what a poll would have found at this moment, had it known as much. */
   public TimedEvent asEvent() {
     NodeId id = NodeId.parseFromZero(node).orElseThrow();
-    NodeStatus status = new NodeStatus(id, condition, Optional.of(new NodeStatus.State(role, term)));
+    NodeStatus status =
+        new NodeStatus(id, condition, Optional.of(new NodeStatus.State(role, term)));
     return new TimedEvent(
         nanos, hasLeft ? new Left(id) : new Polled(status, NodeId.parseFromZero(leader)));
   }

@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the journal of the live page. Its sentences are the events of the cluster's timeline.
- * The same events draw its picture, to which polls add the logs and queues. Thread-safe.
+ * Writes the journal of the live page. Its sentences are the events of the cluster's timeline. The
+ * same events draw its picture, to which polls add the logs and queues. Thread-safe.
  */
 final class LiveView implements AutoCloseable {
 
@@ -119,7 +119,8 @@ final class LiveView implements AutoCloseable {
         node.isRepairing());
   }
 
-  private static NodeState details(NodeStatus.State now, Optional<AdminState> own, LogExcerpt tail) {
+  private static NodeState details(
+      NodeStatus.State now, Optional<AdminState> own, LogExcerpt tail) {
     long messages = own.map(AdminState::messages).orElse(0L);
     long after = tail == null ? 0 : tail.after();
     return new NodeState(
@@ -147,7 +148,8 @@ final class LiveView implements AutoCloseable {
           list.absences().stream().filter(it -> it.isPaused() == command.equals("resume")).toList();
       List<String> line = new ArrayList<>(List.of(command));
       absent.forEach(it -> line.add(it.node().toString()));
-      repairs.add(Json.object("words", line, "lines", lines(absent.stream().map(FaultList.Absence::row))));
+      repairs.add(
+          Json.object("words", line, "lines", lines(absent.stream().map(FaultList.Absence::row))));
     }
     List<FaultList.Row> others = new ArrayList<>(list.rows());
     list.absences().forEach(it -> others.remove(it.row()));

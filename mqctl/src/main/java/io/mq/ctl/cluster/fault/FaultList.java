@@ -76,7 +76,11 @@ public record FaultList(
 
     public Row row() {
       return new Row(
-          node + " is " + word(), State.ACTIVE, remainingMillis, Optional.empty(), Optional.empty());
+          node + " is " + word(),
+          State.ACTIVE,
+          remainingMillis,
+          Optional.empty(),
+          Optional.empty());
     }
   }
 

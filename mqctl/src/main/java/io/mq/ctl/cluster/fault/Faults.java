@@ -228,7 +228,8 @@ public final class Faults implements AutoCloseable {
     for (Map<NodeId, List<FaultView>> group : groups) {
       List<FaultSummary> summaries = FaultSummary.of(group, cluster.get().nodeIds());
       List<ClusterEvent.Part> parts = new ArrayList<>();
-      group.forEach((node, views) -> views.forEach(it -> parts.add(new ClusterEvent.Part(node, it.spec()))));
+      group.forEach(
+          (node, views) -> views.forEach(it -> parts.add(new ClusterEvent.Part(node, it.spec()))));
       if (!summaries.isEmpty()) {
         String text = String.join(", ", summaries.stream().map(FaultSummary::text).toList());
         record(event.of(text, summaries.getFirst().remainingMillis(), parts));

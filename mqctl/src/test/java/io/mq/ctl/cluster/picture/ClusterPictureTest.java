@@ -49,7 +49,8 @@ import org.junit.jupiter.api.Test;
 class ClusterPictureTest {
 
   private static final long SECOND = 1_000_000_000;
-  private static final List<NodeId> NODES = IntStream.rangeClosed(1, 4).mapToObj(NodeId::new).toList();
+  private static final List<NodeId> NODES =
+      IntStream.rangeClosed(1, 4).mapToObj(NodeId::new).toList();
 
   @Test
   void at_each_event_the_picture_shows_what_it_says() {
@@ -65,7 +66,8 @@ class ClusterPictureTest {
   private static final class Story {
     private final int seed;
     private final Random random;
-    private final ClusterPicture picture = new ClusterPicture(ClusterPicture.Page.LIVE, true, NODES);
+    private final ClusterPicture picture =
+        new ClusterPicture(ClusterPicture.Page.LIVE, true, NODES);
     private final List<ClusterEvent> told = new ArrayList<>();
 
     private final Map<NodeId, String> roles = new TreeMap<>();

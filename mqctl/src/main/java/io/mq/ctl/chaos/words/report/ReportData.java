@@ -62,8 +62,7 @@ record ReportData(String journal, String run) {
             folder, SentMessages.started(events), moments(findings, history.faults()));
     List<FaultSpan> spans = SavedFaults.read(history, evidence);
     String journal =
-        RunJournal.write(
-            events, exits, history.faults(), spans, findings, messages, wording);
+        RunJournal.write(events, exits, history.faults(), spans, findings, messages, wording);
     Map<String, Object> run = new LinkedHashMap<>();
     run.put("name", folder.path().toAbsolutePath().normalize().getFileName().toString());
     addVerdict(run, verdict);

@@ -34,7 +34,8 @@ class ReportPictureTest {
 
   private static final long MILLI = 1_000_000;
   private static final int FAULTS = 8;
-  private static final List<NodeId> NODES = IntStream.rangeClosed(1, 3).mapToObj(NodeId::new).toList();
+  private static final List<NodeId> NODES =
+      IntStream.rangeClosed(1, 3).mapToObj(NodeId::new).toList();
 
   @TempDir Path path;
 
@@ -85,7 +86,8 @@ class ReportPictureTest {
   private void strike(String kind, NodeId node, long begin, Random random) {
     long late = begin + 1 + random.nextInt(400);
     if (kind.equals("isolate")) {
-      List<String> cut = NODES.stream().filter(it -> !it.equals(node)).map(it -> node + ">" + it).toList();
+      List<String> cut =
+          NODES.stream().filter(it -> !it.equals(node)).map(it -> node + ">" + it).toList();
       add(late, new LinksChanged(cut, List.of()));
       add(begin + 490, new LinksChanged(List.of(), List.of()));
       claims.add(new Claim(begin, node, "leader", cut));
