@@ -97,7 +97,7 @@ class ExamplesIT {
             Map.of("XDG_STATE_HOME", mqctl.state().toString()),
             Path.of("/bin/sh"),
             arguments.toArray(String[]::new))) {
-      assertEquals(0, screen.awaitExit(), screen.transcript());
+      assertEquals(0, screen.awaitExitOfScript(), screen.transcript());
       assertEquals(List.of(), screen.overlongLines());
       return screen.transcript();
     }

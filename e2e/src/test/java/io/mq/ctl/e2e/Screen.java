@@ -170,6 +170,19 @@ final class Screen implements AutoCloseable {
     }
   }
 
+  /** Like {@link #awaitExit}, but waits for as long as the program prints further lines. */
+  int awaitExitOfScript() throws InterruptedException {
+    long lines = 0;
+    while (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+      long before = lines;
+      lines = transcript().lines().count();
+      if (lines == before) {
+        throw new AssertionError("the script prints no further line:\n" + text());
+      }
+    }
+    return awaitExit();
+  }
+
   /** Waits until the program has exited and all its output is on the screen; returns its status. */
   int awaitExit() throws InterruptedException {
     if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS) || !reader.join(TIMEOUT)) {

@@ -75,7 +75,7 @@ class ShellHabitsIT {
   }
 
   private String screen() throws Exception {
-    return tmux("capture-pane", "-p", "-S", "-200");
+    return tmux("capture-pane", "-p", "-S", "-");
   }
 
   private void await(String pattern) {
@@ -133,9 +133,15 @@ class ShellHabitsIT {
 
   @Test
   void a_whole_demo_can_be_pasted_and_its_cluster_ends_with_the_shell() throws Exception {
-    String demo = Files.readString(Tool.root().resolve("examples/demos/failover.mq"));
-    paste(demo + "echo the end\nexit\n");
+    // In this demo, no timeout starts an election.
+    Path demos = Tool.root().resolve("examples/demos");
+    Files.copy(demos.resolve("partition.yaml"), folder.resolve("partition.yaml"));
+    paste(Files.readString(demos.resolve("partition.mq")) + "echo the end\nexit\n");
 
+    // Each wait has its own limit, which the whole demo could exceed on a busy machine.
+    for (String step : List.of("\nThe network splits", "\nThe network heals")) {
+      await(step);
+    }
     await("\nthe end\n.*bash\\$");
     assertFalse(screen().contains("mqctl: "), screen());
     assertFalse(mqctl.run("cluster list").done().contains("script-"));
