@@ -82,7 +82,9 @@ class KeptFaultsIT {
   @Test
   void a_delay_that_a_new_node_has_inherited_is_cleared_with_its_source() throws IOException {
     mqctl.upWithoutTimeouts(3);
-    script("fault add delay --from n2 --delay 1ms", "cluster add");
+    script("fault add delay --from n2 --delay 1ms");
+    Tool.Ended added = mqctl.run("cluster add");
+    assertTrue(added.err().contains("n4 joins under the fault"), added.toString());
     assertEquals(List.of("n2 f1 delay active", "n4 f1 delay active"), faults());
 
     script("fault clear n2 --id f1");
@@ -103,7 +105,22 @@ class KeptFaultsIT {
 
     assertTrue(healed.err().contains("Ended long-stop on n3."), healed.toString());
     holder.join().done();
+    String events = mqctl.run("events").done();
+    assertTrue(events.matches("(?s).*long-stop on n3 for 30m.*clear long-stop on n3.*"), events);
     assertEquals(List.of(), faults());
+  }
+
+  @Test
+  void events_tell_a_rejoin_from_a_wipe_and_a_failed_start_from_a_death() {
+    mqctl.upWithoutTimeouts(3);
+    script("node rejoin n3 --yes");
+    String rejoined = mqctl.run("events").done();
+    assertTrue(rejoined.contains("rejoin n3") && !rejoined.contains("wipe"), rejoined);
+
+    script("wipe n2 --yes", "expect fail start n2", "expect fail start n2");
+
+    String events = mqctl.run("events").done();
+    assertTrue(events.contains("has not started") && !events.contains("dead"), events);
   }
 
   @Test

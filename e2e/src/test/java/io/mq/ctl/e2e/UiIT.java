@@ -207,7 +207,16 @@ class UiIT {
   void a_small_window_shows_every_repair_and_the_legend() throws Exception {
     show(Browser.Window.SMALL);
     try {
+      // Elections may soon push the event out of the list, so the page looks after each change.
+      page.evaluate(
+          """
+          new MutationObserver(() => {
+            window.hasShownBlock ||= [...document.querySelectorAll('#causes button')].some((event) =>
+                /n1 -> n2 blocked/.test(event.innerText) && event.scrollWidth <= event.clientWidth);
+          }).observe(document.getElementById('causes'), {childList: true, subtree: true})\
+          """);
       mqctl.run("fault add block --from n1 --to n2").done();
+      page.awaitTrue("window.hasShownBlock === true");
       mqctl.run("pause n5").done();
       page.awaitTrue("/Resume.*Mend/.test(%s)".formatted(TO_MEND));
       page.awaitTrue(
@@ -218,11 +227,6 @@ class UiIT {
           }).length === 9\
           """);
       page.awaitTrue("/may I.*pre-vote/.test(document.querySelector('#key').innerText)");
-      page.awaitTrue(
-          """
-          [...document.querySelectorAll('#causes button')].some((event) =>
-              /n1 -> n2 blocked/.test(event.innerText) && event.scrollWidth <= event.clientWidth)\
-          """);
     } finally {
       mqctl.run("resume all").done();
       mqctl.run("heal").done();

@@ -1,5 +1,9 @@
 package io.mq.ctl.cli.fault;
 
+import io.mq.ctl.cluster.events.ClusterEvent.Reason;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultEnded;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
+import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.chaos.drive.adapters.Systems;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.faults.FaultKind;
@@ -108,6 +112,8 @@ final class HoldingCommand extends BaseCommand {
       throw e;
     }
     try (hold) {
+      String text = kind + " on " + NodeNames.join(" ", victims);
+      cluster.actions().record(new FaultBegan(text, duration.millis(), List.of()));
       note("Injected %s on %s for %s, or until Ctrl-C.".formatted(kind, names(victims), duration));
       Threads.untilInterrupted(() -> {
         while (System.currentTimeMillis() < endMillis
@@ -121,7 +127,10 @@ final class HoldingCommand extends BaseCommand {
       }
       Threads.finish(injected.clear());
       note("Ended " + kind + " on " + names(victims) + ".");
-      return !hold.isCalledOff() && !Thread.currentThread().isInterrupted();
+      boolean hasExpired = !hold.isCalledOff() && !Thread.currentThread().isInterrupted();
+      Reason reason = hasExpired ? Reason.EXPIRED : Reason.CLEARED;
+      Threads.finish(() -> cluster.actions().record(new FaultEnded(text, reason, List.of())));
+      return hasExpired;
     }
   }
 }

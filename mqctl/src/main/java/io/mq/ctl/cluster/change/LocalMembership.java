@@ -1,5 +1,9 @@
 package io.mq.ctl.cluster.change;
 
+import io.mq.ctl.cluster.events.ClusterEvent.Part;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
+import io.mq.ctl.cluster.state.FaultFile;
+import io.mq.shared.fault.RecordedFault;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.MissedFaults;
 import io.mq.ctl.cluster.NewCluster;
@@ -42,8 +46,24 @@ final class LocalMembership extends NodeByNodeMembership {
   @Override
   List<NodeId> admit(List<NodeRecord> nodes) {
     MembershipChange withStart = change();
+    nodes.stream().filter(node -> !node.hasData()).forEach(node -> tellFaults(node.id()));
     new NodeProcesses(cluster, progress).start(nodes, startMillis.orElse(timeoutMillis));
     return (startMillis.isPresent() ? change() : withStart).admit(nodes);
+  }
+
+  /** Says which faults a new node inherits, such as those that keep it on one side. */
+  private void tellFaults(NodeId node) {
+    for (RecordedFault fault : new FaultFile(cluster.folder()).read()) {
+      if (fault.node().equals(node) && fault.status() == RecordedFault.Status.INHERITED) {
+        String text = node + ": " + fault.spec().describe();
+        long millis = Math.max(0, fault.endMillis() - System.currentTimeMillis());
+        List<Part> parts = List.of(new Part(node, fault.spec()));
+        cluster.actions().record(new FaultBegan(text, millis / 1_000 * 1_000, parts));
+        progress.note(
+            "%s joins under the fault \"%s\"; see mqctl fault list."
+                .formatted(node, fault.spec().describe()));
+      }
+    }
   }
 
   @Override

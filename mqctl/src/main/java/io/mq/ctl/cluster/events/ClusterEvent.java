@@ -86,9 +86,7 @@ public sealed interface ClusterEvent {
   /** Why a fault has ended. */
   enum Reason {
     CLEARED,
-    EXPIRED,
-    /** mqctl could not keep it in force, as after the restart of a pod. */
-    LAPSED
+    EXPIRED
   }
 
   /** The user has cleared all faults of some nodes, or of the whole cluster. */

@@ -104,7 +104,6 @@ public record EventText(Vocabulary words) {
           switch (reason) {
             case CLEARED -> "clear " + named(text);
             case EXPIRED -> named(text) + " has expired";
-            case LAPSED -> named(text) + " has lapsed";
           };
       case Healed(List<NodeId> nodes, boolean isWhole) -> isWhole ? "heal" : "heal " + names(nodes);
       case Unblocked(List<Part> parts) ->

@@ -69,7 +69,7 @@ class ActionsTest {
             new Exited(N2, OptionalInt.empty()),
             new Unconfirmed(N1, Request.REPAIR),
             new FaultBegan("partition n1 | n2", 5_000, parts),
-            new FaultEnded("partition n1 | n2", Reason.LAPSED, parts),
+            new FaultEnded("partition n1 | n2", Reason.EXPIRED, parts),
             new Healed(List.of(N2), false),
             new Unblocked(parts),
             new ShutDown(),
