@@ -1,6 +1,5 @@
 package io.mq.ctl.e2e;
 
-import java.util.concurrent.CompletableFuture;
 import static io.mq.ctl.Waits.waitFor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +48,8 @@ class KeptFaultsIT {
   }
 
   @Test
-  void a_slow_disk_keeps_its_id_through_a_restart_and_a_jump_of_the_clock_lapses() throws IOException {
+  void a_slow_disk_keeps_its_id_through_a_restart_and_a_jump_of_the_clock_lapses()
+      throws IOException {
     mqctl.upWithoutTimeouts(3);
     script("fault add clock-jump n2 --by 1ms", "fault add disk-slow n2 --delay 1ms", "restart n2");
 
@@ -97,9 +98,11 @@ class KeptFaultsIT {
     mqctl.upWithoutTimeouts(3);
     CompletableFuture<Tool.Ended> holder =
         CompletableFuture.supplyAsync(
-            () -> mqctl.run("fault add long-stop n3 --for 30m"), Thread.ofPlatform().daemon()::start);
+            () -> mqctl.run("fault add long-stop n3 --for 30m"),
+            Thread.ofPlatform().daemon()::start);
     waitFor("the fault")
-        .untilAsserted(() -> assertEquals(List.of("n3 - long-stop active", "n3 - down active"), faults()));
+        .untilAsserted(
+            () -> assertEquals(List.of("n3 - long-stop active", "n3 - down active"), faults()));
 
     Tool.Ended healed = mqctl.run("heal");
 
@@ -154,7 +157,8 @@ class KeptFaultsIT {
     script("block n2 n3");
     ProcessHandle sidecar = ProcessHandle.of(mqctl.sidecarPid("default")).orElseThrow();
     sidecar.destroyForcibly();
-    waitFor("the end of the sidecar").until(() -> mqctl.run("status").err().contains("sidecar is down"));
+    waitFor("the end of the sidecar")
+        .until(() -> mqctl.run("status").err().contains("sidecar is down"));
 
     mqctl.run("cluster up --timeout 3m").done();
 

@@ -185,7 +185,11 @@ final class ModelViews {
   private void checkEvents(Step step) throws IOException {
     String events =
         newEvents().stream().map(event -> event.text("text", "")).collect(Collectors.joining("\n"));
-    assertFalse(Pattern.compile("dead|lapsed|wipe|not started|not confirmed the (fault|repair)").matcher(events).find(), events);
+    assertFalse(
+        Pattern.compile("dead|lapsed|wipe|not started|not confirmed the (fault|repair)")
+            .matcher(events)
+            .find(),
+        events);
     for (String expected : eventsOf(step)) {
       assertTrue(Pattern.compile(expected).matcher(events).find(), expected + " in:\n" + events);
     }
@@ -193,7 +197,8 @@ final class ModelViews {
 
   private static List<String> eventsOf(Step step) {
     return switch (step) {
-      case Step.End(String command, NodeId node, Term term) -> outage(command + " " + node, "start", term);
+      case Step.End(String command, NodeId node, Term term) ->
+          outage(command + " " + node, "start", term);
       case Step.Pause(NodeId node, Term term) -> outage("pause " + node, "resume", term);
       case Step.Start(NodeId node) -> List.of("start " + node);
       case Step.Resume(NodeId node) -> List.of("resume " + node);

@@ -1,11 +1,11 @@
 package io.mq.ctl.cli.cluster;
 
-import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.OutageTimer;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.support.ClusterException;

@@ -1,11 +1,11 @@
 package io.mq.ctl.cli.fault;
 
-import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.fault.Faults;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -19,7 +19,8 @@ abstract class ClearingCommand extends BaseCommand {
   /** Ends the faults that other runs of mqctl hold, such as a failover. */
   final void endHeldFaults(Cluster cluster) {
     for (HeldFault fault : HeldFault.endAll(cluster.folder())) {
-      List<NodeId> victims = fault.nodes().stream().flatMap(it -> NodeId.parse(it).stream()).toList();
+      List<NodeId> victims =
+          fault.nodes().stream().flatMap(it -> NodeId.parse(it).stream()).toList();
       note("Ended " + fault.kind() + " on " + names(victims) + ".");
       hasEndedHeldFaults = true;
     }

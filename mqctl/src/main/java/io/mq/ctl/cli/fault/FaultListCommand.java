@@ -1,6 +1,5 @@
 package io.mq.ctl.cli.fault;
 
-import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.output.Table;
@@ -10,6 +9,7 @@ import io.mq.ctl.cluster.explain.Vocabulary;
 import io.mq.ctl.cluster.fault.FaultList;
 import io.mq.ctl.cluster.fault.FaultList.State;
 import io.mq.ctl.cluster.fault.FaultSummary;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.fault.PacketCount;
@@ -94,7 +94,8 @@ final class FaultListCommand extends BaseCommand {
       OptionalLong remaining = OptionalLong.of(fault.remainingMillis());
       fault.nodes().forEach(node -> addWithoutId(table, node, fault.kind(), remaining));
     }
-    absences.forEach(it -> addWithoutId(table, it.node().toString(), it.word(), it.remainingMillis()));
+    absences.forEach(
+        it -> addWithoutId(table, it.node().toString(), it.word(), it.remainingMillis()));
     return table.optional(duration, "effect");
   }
 

@@ -1,9 +1,5 @@
 package io.mq.ctl.cli.fault;
 
-import io.mq.ctl.cluster.events.ClusterEvent.Reason;
-import io.mq.ctl.cluster.events.ClusterEvent.FaultEnded;
-import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
-import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.chaos.drive.adapters.Systems;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.faults.FaultKind;
@@ -20,8 +16,12 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.ShutdownGuard;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultEnded;
+import io.mq.ctl.cluster.events.ClusterEvent.Reason;
 import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.support.ClusterException;
+import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.id.NodeId;

@@ -1,20 +1,20 @@
 package io.mq.ctl.cluster.change;
 
-import io.mq.ctl.cluster.events.ClusterEvent.Part;
-import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
-import io.mq.ctl.cluster.state.FaultFile;
-import io.mq.shared.fault.RecordedFault;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.MissedFaults;
 import io.mq.ctl.cluster.NewCluster;
 import io.mq.ctl.cluster.NodeProcesses;
 import io.mq.ctl.cluster.OlderNodes;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
+import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
+import io.mq.ctl.cluster.events.ClusterEvent.Part;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.Progress;
+import io.mq.shared.fault.RecordedFault;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import java.util.Optional;

@@ -167,7 +167,12 @@ public record FaultList(
         .filter(it -> state.node(it.node()).servesAdminApi())
         .forEach(it -> unreachable.remove(it.node()));
     return new FaultList(
-        state.nodeIds(), parts, HeldFault.all(cluster.folder()), absences, listed.succeeded().keySet(), unreachable);
+        state.nodeIds(),
+        parts,
+        HeldFault.all(cluster.folder()),
+        absences,
+        listed.succeeded().keySet(),
+        unreachable);
   }
 
   private static boolean wasRecorded(RecordedFault fault, List<RecordedFault> before) {
