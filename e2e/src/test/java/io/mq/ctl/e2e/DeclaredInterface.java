@@ -4,6 +4,7 @@ import io.javalin.Javalin;
 import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.FormerMeaning;
 import io.mq.shared.json.Json;
 import io.mq.shared.wire.AdminState;
 import java.io.IOException;
@@ -184,7 +185,9 @@ final class DeclaredInterface implements AutoCloseable {
     List<String> kinds = new ArrayList<>(FaultCatalog.all().stream().map(FaultKind::name).toList());
     FaultCatalog.all().forEach(kind -> kinds.addAll(FaultNames.others(kind)));
     // The option takes these too, although it completes only one name for each fault.
-    kinds.forEach(kind -> entries.add("option mqctl chaos run --faults VALUE " + kind));
+    kinds.stream()
+        .filter(kind -> !FormerMeaning.isAlwaysRefused(kind))
+        .forEach(kind -> entries.add("option mqctl chaos run --faults VALUE " + kind));
     kinds.forEach(kind -> entries.add("input schedule kind: " + kind));
     names("topic settings", "shared.config.TopicFields", "NAMES");
     names("message options", "node.server.api.Requests", "MESSAGE_FIELDS");

@@ -459,6 +459,18 @@ class CommandLineTest extends CommandLineFixture {
   }
 
   @Test
+  void a_name_that_meant_another_fault_is_refused_with_that_fault() {
+    assertRefused(
+        "fault add reset --from=n1 --to n2",
+        "fault add reset affects all links of its nodes, and has no option --from; use fault add"
+            + " link-reset.");
+    assertRefused(
+        "chaos run -n 3 --faults pause,restart",
+        "--faults: restart used to send SIGKILL here, and now means SIGTERM; write kill for"
+            + " SIGKILL, or terminate for SIGTERM.");
+  }
+
+  @Test
   void a_suggestion_keeps_the_cluster_that_was_named() {
     assertRefused(
         "reconnect --cluster b", "unknown command \"reconnect\"; did you mean heal --cluster b?");

@@ -59,6 +59,11 @@ public record FormerMeaning(String replacement, boolean differsEverywhere, Strin
     return BY_NAME.containsKey(name);
   }
 
+  /** Returns true if {@code --faults} refuses a name whatever the system is. */
+  public static boolean isAlwaysRefused(String name) {
+    return exists(name) && BY_NAME.get(name).differsEverywhere();
+  }
+
   /**
    * Returns what a fault used to mean, if it would now do something else.
    *

@@ -129,7 +129,11 @@ final class ChaosRunCommand extends JudgingCommand implements Destructive {
   /** The values of --faults, for completion. */
   static final class Kinds extends ArrayList<String> {
     Kinds() {
-      super(FaultCatalog.all().stream().map(FaultKind::name).toList());
+      super(
+          FaultCatalog.all().stream()
+              .map(FaultKind::name)
+              .filter(name -> !FormerMeaning.isAlwaysRefused(name))
+              .toList());
     }
   }
 

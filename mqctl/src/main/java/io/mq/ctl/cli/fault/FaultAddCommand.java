@@ -4,8 +4,10 @@ import io.mq.ctl.chaos.faults.FaultCatalog;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.FaultNames;
+import io.mq.ctl.chaos.faults.FormerMeaning;
 import io.mq.ctl.chaos.faults.LinkScope;
 import io.mq.ctl.chaos.faults.Settings;
+import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.CommandGroup;
 import io.mq.ctl.cli.base.Destructive;
@@ -92,6 +94,10 @@ final class FaultAddCommand extends CommandGroup {
         .footer("  mqctl fault add " + kind + " " + FaultOptions.escaped(kind.example()));
     spec.aliases(FaultNames.others(kind).toArray(String[]::new));
     FaultOptions.add(kind, spec);
+    FormerMeaning.of(kind.name(), SupportedFaults.ALL::traits)
+        .flatMap(former -> FaultCatalog.find(former.replacement()))
+        .filter(replacement -> replacement.effect().isPresent())
+        .ifPresent(ofLinks -> FaultOptions.refuseThoseOfLinks(spec, ofLinks.name()));
     return spec;
   }
 

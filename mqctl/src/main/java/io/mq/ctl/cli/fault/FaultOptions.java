@@ -9,13 +9,18 @@ import io.mq.ctl.cluster.config.Durations;
 import io.mq.shared.config.ConfigException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /** The options of {@code fault add} that come from the settings of a kind. */
 final class FaultOptions {
 
   private static final long USUAL_MILLIS = 600_000;
+
+  private static final Set<String> OF_LINKS =
+      Set.of("--from", "--to", "--both", "--shape", "--types", "--port", "--rate", "--jitter");
 
   private FaultOptions() {}
 
@@ -30,6 +35,22 @@ final class FaultOptions {
               .description("End the fault after this time (default: " + usualTime(kind) + ")")
               .build());
     }
+  }
+
+  /** Refuses an option of selected links with the kind that has it, and not with a similar word. */
+  static void refuseThoseOfLinks(CommandSpec spec, String kindOfLinks) {
+    spec.preprocessor((arguments, _, _, _) -> {
+      for (String argument : arguments.reversed()) {
+        String name = argument.split("=", 2)[0];
+        if (OF_LINKS.contains(name)) {
+          throw new ParameterException(
+              spec.commandLine(),
+              "fault add %s affects all links of its nodes, and has no option %s; use fault add %s."
+                  .formatted(spec.name(), name, kindOfLinks));
+        }
+      }
+      return false;
+    });
   }
 
   /** Returns how long a fault lasts without {@code --for}. */
