@@ -42,10 +42,17 @@ class ReferenceTablesTest {
   }
 
   @Test
-  void the_table_of_outages_lists_each_once_and_the_readme_counts_them() throws IOException {
+  void the_list_of_outages_names_each_once_and_the_readme_counts_them() throws IOException {
+    List<String> list =
+        page("testing/search").stream()
+            .dropWhile(line -> !line.equals("## Outages"))
+            .dropWhile(line -> !line.startsWith("- "))
+            .takeWhile(line -> !line.isEmpty())
+            .toList();
+    Matcher names = Pattern.compile("`([a-z-]+)`").matcher(String.join(" ", list));
     assertEquals(
-        Stream.of(Outage.values()).map(Outage::word).toList(),
-        fields(page("testing/search"), "| outage |"));
+        Stream.of(Outage.values()).map(Outage::word).sorted().toList(),
+        names.results().map(name -> name.group(1)).sorted().toList());
 
     String count = Outage.values().length + " [kinds of outage]";
     assertTrue(String.join(" ", page("../README")).contains(" " + count), count);
