@@ -68,7 +68,9 @@ public final class MissedFaults {
             withoutFormerPeers(fault.spec(), state)
                 .lasting(Math.min(millis, FaultSpec.MAX_LEASE_MILLIS));
         FaultView injected = admin.addFaults(node, List.of(rest)).getFirst();
-        file.replace(fault, fault.replacedBy(injected.id(), injected.spec()));
+        if (!file.replace(fault, fault.replacedBy(injected.id(), injected.spec()))) {
+          var _ = admin.clearFault(node, injected.id());
+        }
       }
     }
     for (RecordedFault fault : recorded) {

@@ -168,15 +168,20 @@ public record FaultFile(ClusterFolder folder) {
     }
   }
 
-  /** Records that a fault has been injected again. It stays cleared if that happened meanwhile. */
-  public void replace(RecordedFault old, RecordedFault injected) {
-    var _ =
+  /**
+   * Records that a fault has been injected again.
+   *
+   * @return false if it has been cleared meanwhile, and so must not stay on its node
+   */
+  public boolean replace(RecordedFault old, RecordedFault injected) {
+    List<RecordedFault> added =
         change(faults -> {
           RecordedFault latest =
               faults.stream().filter(it -> isSame(it, old)).findFirst().orElse(old.cleared());
           faults.remove(latest);
           return List.of(add(latest.replacedBy(injected.id(), injected.spec()), faults));
         });
+    return added.stream().anyMatch(fault -> fault.status() != Status.CLEARED);
   }
 
   /** Moves the end of an injection, and returns its faults. */
