@@ -56,7 +56,7 @@ class TerminalIT {
         screen.await("Put 1 message.");
 
         screen.type("logs n1 -f", "Enter");
-        screen.await("n1 serves http");
+        screen.await("Z n1 "); // Any line will do, because the first ones may have scrolled away.
         screen.type("C-c");
         screen.await("cancelled.");
         screen.type("statsu", "Enter");

@@ -76,7 +76,7 @@ class ToolIT {
   }
 
   @Test
-  void given_a_paused_node_then_the_shared_port_serves_and_faults_of_that_node_fail(
+  void given_a_paused_node_then_the_shared_port_serves_and_its_clock_cannot_jump(
       @TempDir Path bin) throws Exception {
     Tool mqctl = CLUSTER.take();
     String shared = "http://127.0.0.1:" + mqctl.written("default").number("sharedPort");
@@ -95,9 +95,9 @@ class ToolIT {
     for (int i = 0; i < 20; i++) {
       assertTrue(answers(shared), "connection " + i);
     }
-    Ended slow = mqctl.run("fault add disk-slow all --delay 1ms");
-    assertEquals(1, slow.status(), slow.toString());
-    assertTrue(slow.err().contains("n1 did not inject it: paused."), slow.toString());
+    Ended jump = mqctl.run("fault add clock-jump all --by 1ms");
+    assertEquals(1, jump.status(), jump.toString());
+    assertTrue(jump.err().contains("n1 did not inject it: paused."), jump.toString());
     mqctl.run("isolate n1").done();
 
     mqctl.run("resume n1").done();
