@@ -42,7 +42,7 @@ class UiIT {
   private static final String TOLD = "document.getElementById('told').textContent";
   private static final String TO_MEND = "document.getElementById('mend').textContent";
   private static final String LABEL =
-      "document.querySelector('[data-node=%s]').getAttribute('aria-label')";
+      "document.querySelector('[data-node=%s]')?.getAttribute('aria-label') ?? ''";
   private static final String SAID =
       "live.recording.notable.some(({says, t}) => %s.test(says) && %s)";
   private static final String NOTHING_TO_MEND = "!document.querySelector('#mend button')";
@@ -237,7 +237,12 @@ class UiIT {
   void on_a_phone_a_person_splits_the_cluster_by_keyboard_and_looks_back() throws Exception {
     show(Browser.Window.PHONE);
     try {
-      page.awaitTrue(LEADS);
+      // The flag of n3 is just below the queue of n2.
+      waitFor("n3 leads on the page")
+          .until(() -> {
+            var _ = mqctl.run("transfer-leader n3");
+            return page.evaluate(LABEL.formatted("n3")).toString().contains("leads");
+          });
       assertEquals(List.of(), page.crowdedNodes());
 
       page.keys("1", "Enter", "s", "2", "s");

@@ -208,9 +208,11 @@ export class Ring {
       colours(node.term)}" opacity="${down ? 0.6 : 1}"><circle cx="${x}" cy="${y}" r="${r}" style="fill:${leads ? 'var(--c)' : 'var(--paper)'};stroke:${line};stroke-width:${leads ? 0 : 3};${down ? 'stroke-dasharray:3 5' : ''}"/>`;
     if (leads && node.term) {
       const z = r * 0.72;
-      const left = x + r * 0.68;
-      drawing += `<path d="M${left} ${y - r * 1.32 - z / 2}V${y - r * 0.6}" style="stroke:var(--c);stroke-width:3.5;stroke-linecap:round"/>${
-        logCell(left + z / 2, y - r * 1.32, {kind: 'term', term: node.term, text: ''}, SAFE, z)}`;
+      // On a small stage, a high flag would reach into the queue of the node above.
+      const left = x + r * (this.wide ? 0.68 : 0.88);
+      const middle = y - r * (this.wide ? 1.32 : 0.86);
+      drawing += `<path d="M${left} ${middle - z / 2}V${y - r * (this.wide ? 0.6 : 0.4)}" style="stroke:var(--c);stroke-width:3.5;stroke-linecap:round"/>${
+        logCell(left + z / 2, middle, {kind: 'term', term: node.term, text: ''}, SAFE, z)}`;
     }
     drawing += `<text x="${x}" y="${y + size * 0.3}" text-anchor="middle" style="font-size:${size}px;font-weight:800;fill:${
       leads ? 'var(--o)' : down ? 'var(--soft)' : 'var(--ink)'}">${escape(shown)}</text></g>`;
