@@ -160,7 +160,7 @@ class ProgramsIT {
       throws Exception {
     startNodes();
     // Each is enough for n2 to hear from n1 too late, or not at all.
-    for (String fault : List.of("delay --delay 2s", "drop --rate 100%", "reset --rate 100%")) {
+    for (String fault : List.of("delay --delay 2s", "drop --rate 100%", "link-reset --rate 100%")) {
       mqctl.run("fault add " + fault + " --from n1 --to n2").done();
       awaitRole("n2", "leader");
       mqctl.run("heal").done();
@@ -169,7 +169,7 @@ class ProgramsIT {
     for (String fault : List.of("duplicate", "reorder")) {
       Tool.Ended refused = mqctl.run("fault add " + fault + " --from n1 --to n2");
       assertEquals(1, refused.status(), refused.toString());
-      assertTrue(refused.err().contains("block, delay, drop, reset and bandwidth"), refused.err());
+      assertTrue(refused.err().contains("block, delay, drop, link-reset and bandwidth"), refused.err());
     }
     assertEquals(List.of(), faults());
   }

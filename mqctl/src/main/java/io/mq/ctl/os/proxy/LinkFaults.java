@@ -130,7 +130,7 @@ public final class LinkFaults implements AutoCloseable {
       case Bandwidth limit -> new Passage(Fate.PASSES, false, 0, limit.bytesPerSecond());
       default ->
           throw new IllegalArgumentException(
-              "links between other programs only support block, delay, drop, reset and bandwidth;"
+              "links between other programs only support block, delay, drop, link-reset and bandwidth;"
                   + " got "
                   + effect.type());
     };

@@ -156,7 +156,7 @@ class LinkFaultsTest {
             () -> faults.add(N1, List.of(fault(new Block()), fault(new Duplicate(1)))));
 
     assertEquals(
-        "links between other programs only support block, delay, drop, reset and bandwidth;"
+        "links between other programs only support block, delay, drop, link-reset and bandwidth;"
             + " got duplicate",
         refused.getMessage());
     FaultSpec block = fault(new Block());
