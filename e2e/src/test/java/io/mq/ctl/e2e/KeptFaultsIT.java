@@ -116,7 +116,9 @@ class KeptFaultsIT {
   @Test
   void events_tell_a_rejoin_from_a_wipe_and_a_failed_start_from_a_death() {
     mqctl.upWithoutTimeouts(3);
-    script("node rejoin n3 --yes");
+    script("isolate n3");
+    Tool.Ended rejoin = mqctl.run("node rejoin n3 --yes");
+    assertTrue(rejoin.err().contains("The faults of n3 have ended"), rejoin.toString());
     String rejoined = mqctl.run("events").done();
     assertTrue(rejoined.contains("rejoin n3") && !rejoined.contains("wipe"), rejoined);
 
@@ -124,6 +126,36 @@ class KeptFaultsIT {
 
     String events = mqctl.run("events").done();
     assertTrue(events.contains("has not started") && !events.contains("dead"), events);
+  }
+
+  @Test
+  void a_later_command_on_its_node_ends_a_held_fault() {
+    mqctl.upWithoutTimeouts(3);
+    CompletableFuture<Tool.Ended> holder =
+        CompletableFuture.supplyAsync(
+            () -> mqctl.run("fault add long-stop n3 --for 30m"),
+            Thread.ofPlatform().daemon()::start);
+    waitFor("its end in status").until(() -> mqctl.run("status").err().contains("long-stop on n3"));
+
+    script("kill n3");
+
+    holder.join().done();
+    String list = mqctl.run("fault list").done();
+    assertTrue(list.contains("n3 is down") && !list.contains("long-stop"), list);
+  }
+
+  @Test
+  void faults_that_have_waited_for_a_paused_node_arrive_once_and_reuse_no_id() throws IOException {
+    mqctl.upWithoutTimeouts(3);
+    script("fault add delay --from n3 --delay 1ms", "heal", "pause n3");
+    script("fault add delay --from n3 --delay 2ms", "fault add disk-slow n3 --delay 3ms");
+    assertEquals(
+        List.of("n3 w1 delay waiting", "n3 w2 slow-force waiting", "n3 - paused active"), faults());
+    assertTrue(mqctl.run("fault list").done().contains("n3: disk-slow 3ms"));
+
+    script("resume n3");
+
+    assertEquals(List.of("n3 f2 delay active", "n3 f3 slow-force active"), faults());
   }
 
   @Test

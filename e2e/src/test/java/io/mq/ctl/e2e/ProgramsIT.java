@@ -169,7 +169,8 @@ class ProgramsIT {
     for (String fault : List.of("duplicate", "reorder")) {
       Tool.Ended refused = mqctl.run("fault add " + fault + " --from n1 --to n2");
       assertEquals(1, refused.status(), refused.toString());
-      assertTrue(refused.err().contains("block, delay, drop, link-reset and bandwidth"), refused.err());
+      assertTrue(
+          refused.err().contains("block, delay, drop, link-reset and bandwidth"), refused.err());
     }
     assertEquals(List.of(), faults());
   }

@@ -76,8 +76,8 @@ class ToolIT {
   }
 
   @Test
-  void given_a_paused_node_then_the_shared_port_serves_and_its_clock_cannot_jump(
-      @TempDir Path bin) throws Exception {
+  void given_a_paused_node_then_the_shared_port_serves_and_its_clock_cannot_jump(@TempDir Path bin)
+      throws Exception {
     Tool mqctl = CLUSTER.take();
     String shared = "http://127.0.0.1:" + mqctl.written("default").number("sharedPort");
     // On a busy machine, the signal may come long after the node has left the port.

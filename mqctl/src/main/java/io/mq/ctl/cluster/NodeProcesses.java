@@ -19,6 +19,7 @@ import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.host.SidecarProcess;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.cluster.state.NodeKind;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.os.process.Signal;
@@ -351,7 +352,7 @@ public final class NodeProcesses {
           .withMessage(
               String.join("\n", late.stream().map(ClusterException::getMessage).toList())
                   + (assumesApi ? assumption : "")
-                  + (cluster.state().isSandboxed() ? hint : "")
+                  + faultOfClients(nodes, ready).orElse(cluster.state().isSandboxed() ? hint : "")
                   + "\nUnless the cluster is temporary, its nodes keep running; see mqctl status.");
     }
     boolean isMqnode = cluster.state().kind().isMqnode();
@@ -360,6 +361,19 @@ public final class NodeProcesses {
             .formatted(
                 isMqnode ? "no leader has committed" : "none reported the role leader",
                 timeoutMillis));
+  }
+
+  /** mqctl asks as a client does whether a node is ready, so a fault may be what it has met. */
+  private Optional<String> faultOfClients(List<NodeRecord> nodes, Set<NodeId> ready) {
+    return new FaultFile(cluster.folder())
+        .read().stream()
+            .filter(fault -> ids(nodes).contains(fault.node()) && !ready.contains(fault.node()))
+            .filter(
+                fault -> fault.outlivesProcess() && fault.spec().peers().contains(NodeId.CLIENT))
+            .findFirst()
+            .map(fault ->
+                "\nA fault affects the clients of %s, and also this check; mqctl heal clears it."
+                    .formatted(name(fault.node())));
   }
 
   /** The node's own error message. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * A fault that one node is meant to have.
  *
- * @param id as on that node: f1, f2, ...
+ * @param id as on that node: f1, f2, ... One that waits for a paused node has w1, w2, ...
  * @param endMillis by the wall clock, which goes on while the node is down
  * @param injection the same for all faults that were injected together, such as the blocks of a
  *     partition
@@ -29,7 +29,7 @@ public record RecordedFault(
 
   /** Returns the number in the id, or 0 if the fault has none yet. */
   public int number() {
-    return id.matches("f\\d{1,9}") ? Integer.parseInt(id.substring(1)) : 0;
+    return id.matches("[fw]\\d{1,9}") ? Integer.parseInt(id.substring(1)) : 0;
   }
 
   /** Returns true if its node has this fault when it starts. */

@@ -15,17 +15,21 @@ import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.cluster.compose.ComposeFile;
 import io.mq.ctl.cluster.config.ClusterFile;
 import io.mq.ctl.cluster.config.ClusterSource;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.host.Containers;
 import io.mq.ctl.cluster.host.Host;
+import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.ctl.cluster.script.Interpreter.CapturedOutput;
 import io.mq.ctl.cluster.state.ClusterFolder;
 import io.mq.ctl.cluster.state.ClusterState;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.NodeNames;
 import io.mq.ctl.support.Progress;
 import io.mq.ctl.support.Renamer;
 import io.mq.shared.config.ConfigException;
+import io.mq.shared.fault.RecordedFault;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.text.Suggestions;
 import java.io.PrintWriter;
@@ -378,6 +382,17 @@ public abstract class BaseCommand implements Callable<Integer> {
         BaseCommand.this.note(sentence);
       }
     };
+  }
+
+  /** Says which faults new nodes have inherited, such as those that keep them on one side. */
+  protected void noteInheritedFaults(Cluster cluster, List<NodeId> added) {
+    String verb = cluster.host().can(Ability.LOCAL_FILES) ? "joins under" : "joins without";
+    for (RecordedFault fault : new FaultFile(cluster.folder()).read()) {
+      if (added.contains(fault.node()) && fault.status() == RecordedFault.Status.INHERITED) {
+        String text = FaultSummary.forPeople(fault.spec().describe());
+        note("%s %s the fault \"%s\"; see mqctl fault list.".formatted(fault.node(), verb, text));
+      }
+    }
   }
 
   /** Unsets the default cluster if it no longer exists, and says so. */

@@ -45,6 +45,7 @@ final class ClusterScaleCommand extends BaseCommand implements Destructive {
     }
     if (!done.added().isEmpty()) {
       note("Added " + names(done.added()) + ".");
+      noteInheritedFaults(cluster, done.added());
     }
     note("The cluster has " + count(wanted, "node") + ".");
     return ExitCode.OK;

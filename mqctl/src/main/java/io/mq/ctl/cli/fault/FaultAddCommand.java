@@ -197,7 +197,7 @@ final class FaultAddCommand extends CommandGroup {
             inject(
                 cluster,
                 FaultPlan.ofNodes(effect, selected, options(Set.of())),
-                "Injected " + FaultSummary.withUnits(effect.describe()) + " on " + names(selected));
+                "Injected " + FaultSummary.forPeople(effect.describe()) + " on " + names(selected));
       };
     }
 
@@ -281,7 +281,7 @@ final class FaultAddCommand extends CommandGroup {
           cluster,
           FaultPlan.ofLinks(effect, links, options).onPort(port()),
           "Injected "
-              + FaultSummary.withUnits(effect.describe())
+              + FaultSummary.forPeople(effect.describe())
               + " on "
               + where
               + (port == null ? "" : ", port " + port + ","));

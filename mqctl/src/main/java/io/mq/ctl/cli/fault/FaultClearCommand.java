@@ -79,7 +79,7 @@ final class FaultClearCommand extends ClearingCommand {
   }
 
   private void noteCleared(NodeId node, FaultView fault) {
-    String text = FaultSummary.withUnits(fault.spec().describe());
+    String text = FaultSummary.forPeople(fault.spec().describe());
     note("Cleared the fault \"" + node + ": " + text + "\".");
   }
 

@@ -84,7 +84,7 @@ final class FaultListCommand extends BaseCommand {
           part.node().toString(),
           fault.id(),
           fault.spec().effect().type().toString(),
-          isTable() ? FaultSummary.withUnits(fault.spec().describe()) : fault.spec().describe(),
+          isTable() ? FaultSummary.forPeople(fault.spec().describe()) : fault.spec().describe(),
           fault.spec().leaseMillis(),
           fault.remainingMillis(),
           fault.evidence().map(FaultEvidence::describe).orElse(null),

@@ -7,7 +7,9 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
 import io.mq.ctl.cluster.change.ProgramMembership;
+import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.shared.id.NodeId;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,9 +54,16 @@ final class NodeRejoinCommand extends BaseCommand implements Destructive {
       return ExitCode.OK;
     }
     NodeId old = selectOne(cluster, node);
+    boolean hadFaults =
+        new FaultFile(cluster.folder())
+            .read().stream().anyMatch(fault -> fault.node().equals(old) && fault.outlivesProcess());
     NodeId replacement =
         new Membership(cluster).rejoin(old, STOP_MILLIS, timeout.millis(), progress());
     note(old + " is back as " + replacement + ".");
+    if (hadFaults) {
+      note("The faults of " + old + " have ended, because " + replacement + " is a new node.");
+    }
+    noteInheritedFaults(cluster, List.of(replacement));
     return ExitCode.OK;
   }
 }

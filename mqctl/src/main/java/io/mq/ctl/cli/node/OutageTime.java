@@ -4,6 +4,7 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.OutageTimer;
 import io.mq.ctl.cluster.OutageTimer.Ending;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.id.NodeId;
@@ -29,6 +30,7 @@ final class OutageTime {
   List<NodeId> limit(
       Cluster cluster, List<NodeId> selected, Ending ending, Supplier<List<NodeId>> fault) {
     if (time == null) {
+      HeldFault.endOn(cluster.folder(), selected);
       return fault.get();
     }
     long millis = time.ofFault().millis();
@@ -36,6 +38,7 @@ final class OutageTime {
       throw ClusterException.usage(
           "only nodes on this machine come back by themselves; leave out --for.");
     }
+    HeldFault.endOn(cluster.folder(), selected);
     // The fault cancels these timers, so they are read first.
     SortedSet<NodeId> nodes = new TreeSet<>(selected);
     nodes.removeIf(

@@ -5,6 +5,7 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.OlderNodes;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.shared.id.NodeId;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -26,6 +27,7 @@ public final class RestartCommand extends NodesCommand {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     OlderNodes.requireNoneBesides(cluster, selected);
+    HeldFault.endOn(cluster.folder(), selected);
     cluster.stop(selected, STOP_MILLIS, briefProgress());
     cluster.start(selected, timeout.millis(), briefProgress());
     note("Restarted " + names(selected) + ".");

@@ -5,6 +5,7 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.ActsOn;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cluster.host.Host.RunState;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class StartCommand extends NodesCommand implements ActsOn {
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     List<NodeId> down = inState(cluster, selected, RunState.DOWN);
     List<NodeId> paused = inState(cluster, selected, RunState.PAUSED);
+    HeldFault.endOn(cluster.folder(), selected);
     cluster.start(selected, timeout.millis(), briefProgress());
     List<NodeId> running = without(without(selected, down), paused);
     if (!down.isEmpty()) {

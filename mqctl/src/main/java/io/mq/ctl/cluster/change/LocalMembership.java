@@ -46,22 +46,19 @@ final class LocalMembership extends NodeByNodeMembership {
   @Override
   List<NodeId> admit(List<NodeRecord> nodes) {
     MembershipChange withStart = change();
-    nodes.stream().filter(node -> !node.hasData()).forEach(node -> tellFaults(node.id()));
+    nodes.stream().filter(node -> !node.hasData()).forEach(node -> recordFaults(node.id()));
     new NodeProcesses(cluster, progress).start(nodes, startMillis.orElse(timeoutMillis));
     return (startMillis.isPresent() ? change() : withStart).admit(nodes);
   }
 
-  /** Says which faults a new node inherits, such as those that keep it on one side. */
-  private void tellFaults(NodeId node) {
+  /** Records which faults a new node inherits, such as those that keep it on one side. */
+  private void recordFaults(NodeId node) {
     for (RecordedFault fault : new FaultFile(cluster.folder()).read()) {
       if (fault.node().equals(node) && fault.status() == RecordedFault.Status.INHERITED) {
         String text = node + ": " + fault.spec().describe();
         long millis = Math.max(0, fault.endMillis() - System.currentTimeMillis());
         List<Part> parts = List.of(new Part(node, fault.spec()));
         cluster.actions().record(new FaultBegan(text, millis / 1_000 * 1_000, parts));
-        progress.note(
-            "%s joins under the fault \"%s\"; see mqctl fault list."
-                .formatted(node, fault.spec().describe()));
       }
     }
   }

@@ -253,15 +253,7 @@ public record FaultList(
     List<NodeId> known = new ArrayList<>(answered);
     absences.forEach(absence -> known.add(absence.node()));
     List<Row> rows = new ArrayList<>();
-    for (HeldFault fault : held) {
-      rows.add(
-          new Row(
-              fault.kind() + " on " + String.join(" ", fault.nodes()),
-              State.ACTIVE,
-              OptionalLong.of(fault.remainingMillis()),
-              Optional.empty(),
-              Optional.empty()));
-    }
+    held.forEach(fault -> rows.add(row(fault)));
     add(rows, State.ACTIVE, known, part -> part.state() == State.ACTIVE || holdsCut(part));
     add(rows, State.WAITING, known, part -> part.state() == State.WAITING && !holdsCut(part));
     add(rows, State.LAPSED, known, part -> part.state() == State.LAPSED && !isCutAnyway(part));
@@ -298,6 +290,29 @@ public record FaultList(
   /** Returns a sentence for each node that comes back by itself, and each fault that has lapsed. */
   public List<String> surprises() {
     List<String> sentences = new ArrayList<>();
+    for (HeldFault fault : held) {
+      sentences.add(ending(row(fault)));
+    }
+    sentences.addAll(timersAndLapses());
+    return sentences;
+  }
+
+  private static Row row(HeldFault fault) {
+    return new Row(
+        fault.kind() + " on " + String.join(" ", fault.nodes()),
+        State.ACTIVE,
+        OptionalLong.of(fault.remainingMillis()),
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  private static String ending(Row row) {
+    return "The fault \"%s\" ends in %s; mqctl heal clears it."
+        .formatted(row.text(), Durations.readable(row.remainingMillis().orElseThrow()));
+  }
+
+  private List<String> timersAndLapses() {
+    List<String> sentences = new ArrayList<>();
     for (Absence absence : absences) {
       absence
           .remainingMillis()
@@ -318,17 +333,15 @@ public record FaultList(
     return sentences;
   }
 
-  /** Returns a sentence for each fault in force, and the {@link #surprises}. */
+  /** Returns a sentence for each fault in force, and for each timer and lapse. */
   public List<String> sentences() {
     List<String> sentences = new ArrayList<>();
     for (Row row : rowsOfFaults()) {
       if (row.state() != State.LAPSED) {
-        sentences.add(
-            "The fault \"%s\" ends in %s; mqctl heal clears it."
-                .formatted(row.text(), Durations.readable(row.remainingMillis().orElseThrow())));
+        sentences.add(ending(row));
       }
     }
-    sentences.addAll(surprises());
+    sentences.addAll(timersAndLapses());
     return sentences;
   }
 }

@@ -36,15 +36,28 @@ public record FaultSummary(
     Optional<FaultEvidence> evidence,
     Optional<String> id) {
 
+  /** The kinds of faults whose effects have another name in the admin API. */
+  private static final Map<String, String> KINDS =
+      Map.of(
+          "reset",
+          "link-reset",
+          "slow-force",
+          "disk-slow",
+          "fail-force",
+          "disk-fail",
+          "full-disk",
+          "disk-full");
+
   private static final Pattern MILLIS = Pattern.compile("(\\d{1,18}) ms\\b|(?<= \\+-)(\\d{1,18})");
 
   /**
-   * Writes the times in the description of a fault as people type them. The description itself
-   * keeps its milliseconds, because programs read it from JSON and TSV.
+   * Writes the kind and the times in the description of a fault as people type them. The
+   * description itself keeps the admin API's words, because programs read it from JSON and TSV.
    */
-  public static String withUnits(String description) {
+  public static String forPeople(String description) {
+    String effect = description.split(" ", 2)[0];
     return MILLIS
-        .matcher(description)
+        .matcher(KINDS.getOrDefault(effect, effect) + description.substring(effect.length()))
         .replaceAll(it -> Durations.exact(Long.parseLong(it.group(it.group(1) == null ? 2 : 1))));
   }
 
@@ -127,7 +140,7 @@ public record FaultSummary(
 
   /** Says "all" for a long list of all peers, which would not fit on a line. */
   private static String describe(FaultSpec spec, int nodes) {
-    String text = withUnits(spec.describe());
+    String text = forPeople(spec.describe());
     boolean isAll = spec.peers().size() == nodes - 1 && !spec.peers().contains(NodeId.CLIENT);
     return isAll ? text.replaceFirst("( n\\d+){3,}", " all") : text;
   }

@@ -180,12 +180,17 @@ public final class Faults implements AutoCloseable {
     }
     for (NodeId node : waiting) {
       for (FaultSpec spec : plan.specs().get(node)) {
-        faults.add(asked(node, FaultFile.NO_ID, withPeers(spec, node, state), begin, injection));
+        faults.add(
+            asked(node, nextId(states.get(node)), withPeers(spec, node, state), begin, injection));
       }
     }
     List<RecordedFault> recorded = file.add(faults);
     waiting.forEach(node -> outcome.defer(node, recorded));
     return noting(Request.FAULT, outcome);
+  }
+
+  private static String nextId(RunState state) {
+    return state == RunState.DOWN ? FaultFile.NEXT_ID : FaultFile.NEXT_WAITING_ID;
   }
 
   private static RecordedFault asked(
@@ -348,7 +353,8 @@ public final class Faults implements AutoCloseable {
               .anyMatch(fault::matches);
       if (!isNarrowed) {
         rest(fault.node(), fault.spec(), links)
-            .ifPresent(rest -> file.add(List.of(fault.replacedBy(FaultFile.NO_ID, rest))));
+            .ifPresent(rest ->
+                file.add(List.of(fault.replacedBy(nextId(states.get(fault.node())), rest))));
       }
     }
     file.forget(fault ->

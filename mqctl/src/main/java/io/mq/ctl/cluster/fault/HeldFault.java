@@ -11,6 +11,7 @@ import io.mq.shared.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -79,8 +80,22 @@ public record HeldFault(String kind, List<String> nodes, long endMillis, Process
    * @throws ClusterException if a holder does not finish in time
    */
   public static List<HeldFault> endAll(ClusterFolder folder) {
-    List<HeldFault> held = all(folder);
-    List<Path> files = files(folder);
+    return end(files(folder));
+  }
+
+  /** Does the same for the faults of some nodes, so that only a later command on them counts. */
+  public static void endOn(ClusterFolder folder, List<NodeId> nodes) {
+    List<String> ids = NodeNames.ids(nodes);
+    var _ =
+        end(
+            files(folder).stream()
+                .filter(file ->
+                    read(file).filter(it -> !Collections.disjoint(it.nodes(), ids)).isPresent())
+                .toList());
+  }
+
+  private static List<HeldFault> end(List<Path> files) {
+    List<HeldFault> held = files.stream().flatMap(file -> read(file).stream()).toList();
     files.forEach(file -> ClusterFolder.writePrivately(request(file), ""));
     for (Path file : files) {
       var _ = Threads.await(POLL_MILLIS, UNDO_MILLIS, () -> read(file).isEmpty());

@@ -34,8 +34,14 @@ import java.util.function.Predicate;
  */
 public record FaultFile(ClusterFolder folder) {
 
-  /** The id of a fault that its node has not numbered. It gets one when it is added. */
-  public static final String NO_ID = "";
+  /** Stands for the next free id of a node that will read the record when it starts. */
+  public static final String NEXT_ID = "f";
+
+  /**
+   * Stands for the next id of a fault that waits for a paused node. That node will number the fault
+   * itself, and no such number may already mean another fault.
+   */
+  public static final String NEXT_WAITING_ID = "w";
 
   /** Returns the file, which may be missing. */
   public static Path path(ClusterFolder folder) {
@@ -95,23 +101,25 @@ public record FaultFile(ClusterFolder folder) {
    * an older fault with that id gets another.
    */
   private static RecordedFault add(RecordedFault added, List<RecordedFault> faults) {
-    RecordedFault named = added.id().equals(NO_ID) ? added.named(freeId(added, faults)) : added;
+    RecordedFault named =
+        added.number() == 0 ? added.named(added.id() + freeNumber(added, faults)) : added;
     Predicate<RecordedFault> clashes =
         other -> other.node().equals(named.node()) && other.id().equals(named.id());
     faults.removeIf(clashes.and(other -> other.status() == Status.CLEARED));
-    faults.replaceAll(other -> clashes.test(other) ? other.named(freeId(other, faults)) : other);
+    faults.replaceAll(
+        other -> clashes.test(other) ? other.named(NEXT_ID + freeNumber(other, faults)) : other);
     faults.add(named);
     return named;
   }
 
-  private static String freeId(RecordedFault fault, List<RecordedFault> faults) {
+  private static int freeNumber(RecordedFault fault, List<RecordedFault> faults) {
     int last =
         faults.stream()
             .filter(other -> other.node().equals(fault.node()))
             .mapToInt(RecordedFault::number)
             .max()
             .orElse(0);
-    return "f" + (last + 1);
+    return last + 1;
   }
 
   /**
@@ -151,9 +159,10 @@ public record FaultFile(ClusterFolder folder) {
         });
   }
 
+  /** Does not compare the ids, because one may have changed since the record was read. */
   private static boolean isSame(RecordedFault one, RecordedFault other) {
     return one.node().equals(other.node())
-        && one.id().equals(other.id())
+        && one.spec().equals(other.spec())
         && one.injection() == other.injection();
   }
 

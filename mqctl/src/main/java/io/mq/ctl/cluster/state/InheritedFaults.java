@@ -125,7 +125,7 @@ record InheritedFaults(List<NodeId> nodes, List<RecordedFault> faults) {
     inherited.add(
         new RecordedFault(
             node,
-            FaultFile.NO_ID,
+            FaultFile.NEXT_ID,
             source.spec().with(way).between(peers),
             source.endMillis(),
             source.injection(),

@@ -130,8 +130,8 @@ public final class LinkFaults implements AutoCloseable {
       case Bandwidth limit -> new Passage(Fate.PASSES, false, 0, limit.bytesPerSecond());
       default ->
           throw new IllegalArgumentException(
-              "links between other programs only support block, delay, drop, link-reset and bandwidth;"
-                  + " got "
+              "links between other programs only support block, delay, drop, link-reset and"
+                  + " bandwidth; got "
                   + effect.type());
     };
   }
