@@ -9,7 +9,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.LinksChanged;
 import io.mq.ctl.cluster.events.ClusterEvent.Polled;
 import io.mq.ctl.cluster.events.ClusterEvent.ProgramFailed;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.events.WireEvents;
 import io.mq.ctl.cluster.explain.EventText;
@@ -114,7 +113,7 @@ public final class RunEventFile {
     if (json.has("condition")) {
       return json.text("condition").equals(GONE) ? new Left(node(json)) : polled(json);
     }
-    String type = json.has("role") ? Type.ROLE.word() : json.text("type", "");
+    String type = json.has("role") ? ClusterEvent.Type.ROLE.word() : json.text("type", "");
     return switch (type) {
       case LINKS -> new LinksChanged(json.texts("cut"), json.texts("slow"));
       case FAILURE -> new ProgramFailed(node(json), json.text("text", ""));

@@ -52,7 +52,7 @@ final class ClusterAddCommand extends BaseCommand {
             ? membership.add(count, timeout.millis(), progress())
             : membership.join(urls, timeout.millis(), progress());
     note("Added " + names(added) + ".");
-    noteInheritedFaults(cluster, added);
+    noteInheritedFaults(membership.cluster(), added);
     return ExitCode.OK;
   }
 }

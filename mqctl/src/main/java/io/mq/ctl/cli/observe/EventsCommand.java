@@ -3,7 +3,7 @@ package io.mq.ctl.cli.observe;
 import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cluster.Cluster;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
+import io.mq.ctl.cluster.events.ClusterEvent;
 import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.events.Timeline;
 import io.mq.ctl.cluster.explain.Digest;
@@ -33,7 +33,8 @@ import picocli.CommandLine.Option;
     footer = {"  mqctl events -n 20", "  mqctl events -f --type action,role"})
 public final class EventsCommand extends BaseCommand {
 
-  private static final List<String> TYPES = Stream.of(Type.values()).map(Type::word).toList();
+  private static final List<String> TYPES =
+      Stream.of(ClusterEvent.Type.values()).map(ClusterEvent.Type::word).toList();
 
   @Option(
       names = {"-f", "--follow"},
@@ -95,8 +96,8 @@ public final class EventsCommand extends BaseCommand {
   }
 
   private boolean matches(TimedEvent event) {
-    Type type = event.event().type();
-    return types == null ? type != Type.COMMIT : types.contains(type.word());
+    ClusterEvent.Type type = event.event().type();
+    return types == null ? type != ClusterEvent.Type.COMMIT : types.contains(type.word());
   }
 
   private void print(TimedEvent event, EventText words) {

@@ -8,7 +8,6 @@ import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.events.ClusterEvent;
 import io.mq.ctl.cluster.events.ClusterEvent.Polled;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.explain.Diagnosis;
 import io.mq.ctl.cluster.explain.EventText;
@@ -81,7 +80,7 @@ final class LiveView implements AutoCloseable {
       return;
     }
     EventText text = new EventText(words);
-    if (event.type() == Type.ACTION) {
+    if (event.type() == ClusterEvent.Type.ACTION) {
       lastAction = add(0, at, PERSON, text.text(timed), new Detail.Nothing());
     } else {
       String gap = event instanceof RoleChanged && words.hasRoles() ? " " : ": ";

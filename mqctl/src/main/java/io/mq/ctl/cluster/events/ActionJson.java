@@ -22,7 +22,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.Returned;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
 import io.mq.ctl.cluster.events.ClusterEvent.ShutDown;
 import io.mq.ctl.cluster.events.ClusterEvent.StartFailed;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.ClusterEvent.Unblocked;
 import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
 import io.mq.ctl.cluster.events.ClusterEvent.Verb;
@@ -76,7 +75,8 @@ final class ActionJson {
           Json.object(KIND, "healed", "nodes", NodeNames.ids(nodes), "isWholeCluster", isWhole);
       case Unblocked(List<Part> parts) -> Json.object(KIND, "unblocked", PARTS, json(parts));
       case ShutDown _ -> Json.object(KIND, "shut-down");
-      case Note(Type type, _, String text) -> Json.object(KIND, "note", "type", type, TEXT, text);
+      case Note(ClusterEvent.Type type, _, String text) ->
+          Json.object(KIND, "note", "type", type, TEXT, text);
       case FaultReported _,
           RoleChanged _,
           MembersReported _,
@@ -129,7 +129,7 @@ final class ActionJson {
       case "shut-down" -> new ShutDown();
       case "note" ->
           new Note(
-              Type.valueOf(json.text("type")),
+              ClusterEvent.Type.valueOf(json.text("type")),
               WireEvents.node(json.text(NODE, null)),
               json.text(TEXT));
       default -> throw json.wrong(KIND, "a kind of event");

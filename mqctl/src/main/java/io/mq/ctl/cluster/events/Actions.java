@@ -5,7 +5,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.Exited;
 import io.mq.ctl.cluster.events.ClusterEvent.Note;
 import io.mq.ctl.cluster.events.ClusterEvent.Returned;
 import io.mq.ctl.cluster.events.ClusterEvent.StartFailed;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
 import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.host.ExitFile;
@@ -56,7 +55,7 @@ public record Actions(ClusterFolder folder, boolean isExpiry) {
 
   /** Records an action of the user as free text. */
   public void note(String text) {
-    record(new Note(Type.ACTION, Optional.empty(), text));
+    record(new Note(ClusterEvent.Type.ACTION, Optional.empty(), text));
   }
 
   /** Records the start of a node, and how it had ended, because the start erases that. */

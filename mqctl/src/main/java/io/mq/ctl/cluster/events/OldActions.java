@@ -5,7 +5,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.Exited;
 import io.mq.ctl.cluster.events.ClusterEvent.Note;
 import io.mq.ctl.cluster.events.ClusterEvent.Returned;
 import io.mq.ctl.cluster.events.ClusterEvent.StartFailed;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.json.JsonException;
@@ -25,7 +24,7 @@ final class OldActions {
 
   /** Returns a note with the same words for a sentence that has no typed event. */
   static ClusterEvent convert(JsonObject json) throws JsonException {
-    Type type = Type.valueOf(json.text("type").toUpperCase(Locale.ROOT));
+    ClusterEvent.Type type = ClusterEvent.Type.valueOf(json.text("type").toUpperCase(Locale.ROOT));
     Optional<NodeId> node = WireEvents.node(json.text("node", null));
     String text = json.text("text");
     return node.flatMap(id -> typed(id, text)).orElse(new Note(type, node, text));

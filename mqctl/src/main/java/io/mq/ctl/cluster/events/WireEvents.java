@@ -5,7 +5,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.FaultReported;
 import io.mq.ctl.cluster.events.ClusterEvent.MembersReported;
 import io.mq.ctl.cluster.events.ClusterEvent.Note;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.NodeEvent;
 import java.time.Instant;
@@ -29,11 +28,11 @@ public final class WireEvents {
   /** Returns the event without its time. One that lacks what its type needs becomes a note. */
   public static ClusterEvent convert(NodeEvent wire) {
     // Like mqnode itself, this files whatever has no other type under storage.
-    Type type =
-        Arrays.stream(Type.values())
+    ClusterEvent.Type type =
+        Arrays.stream(ClusterEvent.Type.values())
             .filter(each -> each.word().equals(wire.type()))
             .findFirst()
-            .orElse(Type.STORAGE);
+            .orElse(ClusterEvent.Type.STORAGE);
     Optional<NodeId> node = node(wire.node());
     if (node.isEmpty()) {
       return new Note(type, node, wire.text());

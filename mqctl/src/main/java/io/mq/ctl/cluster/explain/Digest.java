@@ -1,5 +1,6 @@
 package io.mq.ctl.cluster.explain;
 
+import io.mq.ctl.cluster.events.ClusterEvent;
 import io.mq.ctl.cluster.events.ClusterEvent.Commanded;
 import io.mq.ctl.cluster.events.ClusterEvent.Committed;
 import io.mq.ctl.cluster.events.ClusterEvent.Contact;
@@ -7,7 +8,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.ContactChanged;
 import io.mq.ctl.cluster.events.ClusterEvent.FaultReported;
 import io.mq.ctl.cluster.events.ClusterEvent.MembersReported;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.shared.id.NodeId;
@@ -52,7 +52,7 @@ public final class Digest {
   /** Returns true if the next event is news. */
   public boolean shows(TimedEvent timed) {
     boolean isActionOnCluster =
-        timed.event().type() == Type.ACTION && timed.event().subject().isEmpty();
+        timed.event().type() == ClusterEvent.Type.ACTION && timed.event().subject().isEmpty();
     if (isActionOnCluster) {
       echoesUntilNanos = timed.nanos() + ECHO_NANOS;
     }

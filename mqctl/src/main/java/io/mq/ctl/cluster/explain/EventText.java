@@ -26,7 +26,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.Returned;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
 import io.mq.ctl.cluster.events.ClusterEvent.ShutDown;
 import io.mq.ctl.cluster.events.ClusterEvent.StartFailed;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.ClusterEvent.Unblocked;
 import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
 import io.mq.ctl.cluster.events.ClusterEvent.Verb;
@@ -69,7 +68,9 @@ public record EventText(Vocabulary words) {
 
   /** Returns the name of the node that an event concerns, or "you" for an action. */
   public String who(ClusterEvent event) {
-    return event.type() == Type.ACTION ? "you" : event.subject().map(this::name).orElse("-");
+    return event.type() == ClusterEvent.Type.ACTION
+        ? "you"
+        : event.subject().map(this::name).orElse("-");
   }
 
   /** Returns the columns before the text of an event: its local time, who, and its type. */

@@ -3,9 +3,9 @@ package io.mq.ctl.cluster.fault;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.config.Container;
 import io.mq.ctl.cluster.config.Fields;
+import io.mq.ctl.cluster.events.ClusterEvent;
 import io.mq.ctl.cluster.events.ClusterEvent.Note;
 import io.mq.ctl.cluster.events.ClusterEvent.Request;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
 import io.mq.ctl.cluster.events.ClusterEvent.Verb;
 import io.mq.ctl.cluster.host.Containers;
@@ -157,7 +157,7 @@ public final class ProgramDisks extends Disks {
     if (what.isPresent()) {
       ClusterFolder.writePrivately(mark(node), what.get() + "\n");
       String text = "fault add " + damage + " " + node;
-      cluster.actions().record(new Note(Type.ACTION, Optional.of(node), text));
+      cluster.actions().record(new Note(ClusterEvent.Type.ACTION, Optional.of(node), text));
     }
     return what;
   }

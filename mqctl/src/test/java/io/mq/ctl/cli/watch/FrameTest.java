@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
 import io.mq.ctl.cluster.admin.NodeHealth.Condition;
+import io.mq.ctl.cluster.events.ClusterEvent;
 import io.mq.ctl.cluster.events.ClusterEvent.Note;
 import io.mq.ctl.cluster.events.ClusterEvent.RoleChanged;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.TimedEvent;
 import io.mq.ctl.cluster.explain.Connections;
 import io.mq.ctl.cluster.explain.Diagnosis;
@@ -104,7 +104,8 @@ class FrameTest {
     for (int i = 1; i <= events; i++) {
       String at = String.format(Locale.ROOT, "2026-01-01T00:%02d:00Z", i);
       list.add(
-          TimedEvent.of(Instant.parse(at), new Note(Type.ROLE, Optional.of(N1), "event " + i)));
+          TimedEvent.of(
+              Instant.parse(at), new Note(ClusterEvent.Type.ROLE, Optional.of(N1), "event " + i)));
     }
     return new Snapshot(
         "demo",

@@ -15,7 +15,6 @@ import io.mq.ctl.cluster.events.ClusterEvent.ReturnPlanned;
 import io.mq.ctl.cluster.events.ClusterEvent.Returned;
 import io.mq.ctl.cluster.events.ClusterEvent.ShutDown;
 import io.mq.ctl.cluster.events.ClusterEvent.StartFailed;
-import io.mq.ctl.cluster.events.ClusterEvent.Type;
 import io.mq.ctl.cluster.events.ClusterEvent.Unblocked;
 import io.mq.ctl.cluster.events.ClusterEvent.Unconfirmed;
 import io.mq.ctl.cluster.events.ClusterEvent.Verb;
@@ -73,7 +72,7 @@ class ActionsTest {
             new Healed(List.of(N2), false),
             new Unblocked(parts),
             new ShutDown(),
-            new Note(Type.ACTION, Optional.empty(), "a \"note\"\n"));
+            new Note(ClusterEvent.Type.ACTION, Optional.empty(), "a \"note\"\n"));
 
     all.forEach(actions::record);
 
