@@ -96,7 +96,8 @@ class ConfirmTest {
         ClusterDetach ClusterExport ClusterInit ClusterList ClusterRestart ClusterRotate ClusterUp
         ClusterUse Complete Completion Consume CrashLoop Demo Disable Doctor Elect Enable Entries
         Events Exec Explain FaultClear FaultList Get Heal Help Isolate Issue Kill KillLeader Logs
-        MaelstromTest Man OnClientLinks OnLinks Partition Pause Peek Playground Put Repl Restart
+        MaelstromTest Man OnClientLinks OnLinks OnLinksOfNodes Partition Pause Peek Playground Put
+        Repl Restart
         Resume Rotate Run Select Session Sidecar Start Status Stop TopicCreate TopicList
         TopicRedrive TopicShow TransferLeader Ui Unblock UserAdd UserGrant UserList UserRemove
         UserRevoke UserRotate UserSecret Version Wait Watch When

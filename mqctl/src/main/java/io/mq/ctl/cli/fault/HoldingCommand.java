@@ -1,6 +1,7 @@
 package io.mq.ctl.cli.fault;
 
 import io.mq.ctl.chaos.drive.adapters.Systems;
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.drive.system.SystemUnderTest;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
@@ -11,6 +12,7 @@ import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.checker.workload.QueueWorkload;
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.cli.base.Destructive;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.ShutdownGuard;
@@ -39,7 +41,7 @@ import picocli.CommandLine.Parameters;
       "Stays in the foreground until the time is over, and then undoes the fault.",
       "Ctrl-C undoes it earlier."
     })
-final class HoldingCommand extends BaseCommand {
+final class HoldingCommand extends BaseCommand implements Destructive {
 
   private static final long POLL_MILLIS = 50;
   private static final long START_MILLIS = 60_000;
@@ -54,6 +56,13 @@ final class HoldingCommand extends BaseCommand {
 
   HoldingCommand(FaultKind kind) {
     this.kind = kind;
+  }
+
+  /** A container that is created again loses its files outside of volumes. */
+  @Override
+  public boolean destroys(Cluster cluster) {
+    return kind.needs().contains(Need.CONTAINERS)
+        || kind.has(Impact.DROPS_UNSYNCED, Impact.DAMAGES);
   }
 
   @Override

@@ -224,7 +224,7 @@ final class AdminApiTest {
             + " append, append-reply, vote, vote-reply, pre-vote, pre-vote-reply, timeout-now,"
             + " repaired, snapshot, snapshot-reply; got mail",
         "{\"faults\":[{\"effect\":\"block\"},{\"effect\":\"block\",\"leaseMillis\":0}]} |"
-            + " leaseMillis must be 1 to 3600000; got 0",
+            + " leaseMillis must be 1 to 604800000; got 0",
       })
   void invalid_faults_are_rejected(String body, String detail) throws Exception {
     HttpResponse<String> response = http.call("PUT", "/admin/faults", body, TOKEN);

@@ -47,6 +47,16 @@ final class FaultTableTest {
   }
 
   @Test
+  void a_table_with_a_lower_limit_refuses_a_longer_lease_and_a_longer_renewal() {
+    table.limitLeasesTo(100);
+    table.add(List.of(block(100, N2)));
+
+    assertThrows(IllegalArgumentException.class, () -> table.add(List.of(block(101, N2))));
+    assertThrows(IllegalArgumentException.class, () -> table.renew(List.of("f1"), 101));
+    assertEquals(100, table.list().getFirst().remainingMillis());
+  }
+
+  @Test
   void a_renewed_fault_stays_active() {
     table.add(List.of(FaultSpec.network(new Drop(0.5), 10), block(10, N2)));
     List<ActiveFault> before = table.affecting(Direction.OUT, N3, Optional.empty());
