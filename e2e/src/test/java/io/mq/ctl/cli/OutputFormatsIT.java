@@ -158,7 +158,7 @@ class OutputFormatsIT {
     DATA.put("explain", List.of("serves", "verdict", "reasons"));
     DATA.put(
         "fault list",
-        List.of("node", "id", "effect", "fault", "lease_ms", "remaining_ms", "evidence"));
+        List.of("node", "id", "effect", "fault", "lease_ms", "remaining_ms", "evidence", "state"));
     DATA.put("select leader", List.of("nodes"));
     DATA.put("topic list", List.of("topic", "ready", "leased", "bytes"));
     DATA.put(
