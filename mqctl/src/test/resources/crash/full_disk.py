@@ -58,15 +58,21 @@ def real():
     call("mount", "/dev/" + disks.attach(disks.make_image("ext4"))[0], place, "ext4", 0, "nodelalloc")
     os.chdir(place)
     prepare()
-    filler = os.open("filler", os.O_WRONLY | os.O_CREAT)
+    filler = os.open(place, os.O_WRONLY | os.O_TMPFILE)
 
     def fill():
-        # ext4 counts a freed block at once, but refuses to give it out until a moment after its next commit.
+        nonlocal filler
         while os.statvfs(place).f_bavail > 0:
+            size = os.fstat(filler).st_size
             try:
-                call("fallocate", filler, 0, os.fstat(filler).st_size, PAGE)
+                call("fallocate", filler, 0, size, PAGE)
             except OSError:
+                # ext4 counts a freed block at once, but refuses to give it out until a moment after its next commit.
                 call("syncfs", filler)
+                # An inode holds four extents. A fifth needs a block for their index, so such a file can never take
+                # the last free block, while an empty one always can. The old filler stays open, and keeps its blocks.
+                if size > 0:
+                    filler = os.open(place, os.O_WRONLY | os.O_TMPFILE)
 
     calls(fill)
 
