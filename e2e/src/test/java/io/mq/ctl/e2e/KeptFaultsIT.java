@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The lives of faults that {@link CommandModelIT} does not generate. */
 class KeptFaultsIT {
@@ -128,8 +130,15 @@ class KeptFaultsIT {
     assertTrue(events.contains("has not started") && !events.contains("dead"), events);
   }
 
-  @Test
-  void a_later_command_on_its_node_ends_a_held_fault() {
+  @ParameterizedTest
+  @CsvSource({
+    "kill n3, true",
+    "wipe n3 --yes, true",
+    "crash-loop n3 --times 1, false",
+    "cluster remove n3 --yes, false",
+    "node rejoin n3 --yes, false"
+  })
+  void a_later_command_on_its_node_ends_a_held_fault(String command, boolean staysDown) {
     mqctl.upWithoutTimeouts(3);
     CompletableFuture<Tool.Ended> holder =
         CompletableFuture.supplyAsync(
@@ -137,11 +146,12 @@ class KeptFaultsIT {
             Thread.ofPlatform().daemon()::start);
     waitFor("its end in status").until(() -> mqctl.run("status").err().contains("long-stop on n3"));
 
-    script("kill n3");
+    script(command);
 
-    holder.join().done();
     String list = mqctl.run("fault list").done();
-    assertTrue(list.contains("n3 is down") && !list.contains("long-stop"), list);
+    assertFalse(list.contains("long-stop"), list);
+    assertEquals(staysDown, list.contains("n3 is down"), list);
+    holder.join().done();
   }
 
   @Test

@@ -416,6 +416,10 @@ public final class NodeProcesses {
     List<NodeRecord> running = doomed(nodes);
     actions.record(Verb.STOP, ids(running));
     for (NodeRecord node : running) {
+      if (followsRecord(node) && host.state(node) == RunState.PAUSED) {
+        // It talks to its peers while it stops, so it first needs the faults that it has missed.
+        var _ = resume(node);
+      }
       host.runner().signal(node, Signal.TERM);
       if (host.state(node) == RunState.PAUSED) {
         host.runner().signal(node, Signal.CONT); // Only then does it receive SIGTERM.
@@ -483,10 +487,15 @@ public final class NodeProcesses {
     if (!host.runner().signal(node, Signal.CONT)) {
       return false;
     }
-    if (wasPaused && node.servesAdminApi() && host.can(Ability.LOCAL_FILES)) {
+    if (wasPaused && followsRecord(node)) {
       MissedFaults.deliver(cluster, List.of(node.id()));
     }
     return true;
+  }
+
+  /** Returns true for an mqnode of this machine, whose faults can change while it is paused. */
+  private boolean followsRecord(NodeRecord node) {
+    return node.servesAdminApi() && host.can(Ability.LOCAL_FILES);
   }
 
   /**

@@ -8,7 +8,7 @@ import java.util.Optional;
  * A fault that one node is meant to have.
  *
  * @param id as on that node: f1, f2, ... One that waits for a paused node has w1, w2, ...
- * @param endMillis by the wall clock, which goes on while the node is down
+ * @param endMillis by the wall clock, which keeps running while the node is down
  * @param injection the same for all faults that were injected together, such as the blocks of a
  *     partition
  */

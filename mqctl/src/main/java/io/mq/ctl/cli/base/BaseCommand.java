@@ -387,10 +387,10 @@ public abstract class BaseCommand implements Callable<Integer> {
   /** Says which faults new nodes have inherited, such as those that keep them on one side. */
   protected void noteInheritedFaults(Cluster cluster, List<NodeId> added) {
     String verb = cluster.host().can(Ability.LOCAL_FILES) ? "joins under" : "joins without";
-    for (RecordedFault fault : new FaultFile(cluster.folder()).read()) {
-      if (added.contains(fault.node()) && fault.status() == RecordedFault.Status.INHERITED) {
+    for (NodeId node : added) {
+      for (RecordedFault fault : new FaultFile(cluster.folder()).inheritedBy(node)) {
         String text = FaultSummary.forPeople(fault.spec().describe());
-        note("%s %s the fault \"%s\"; see mqctl fault list.".formatted(fault.node(), verb, text));
+        note("%s %s the fault \"%s\"; see mqctl fault list.".formatted(node, verb, text));
       }
     }
   }

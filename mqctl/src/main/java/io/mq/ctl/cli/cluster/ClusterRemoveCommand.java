@@ -6,6 +6,7 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -29,6 +30,7 @@ final class ClusterRemoveCommand extends NodesCommand implements Destructive {
 
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
+    HeldFault.endOn(cluster.folder(), selected);
     new Membership(cluster).remove(selected, STOP_MILLIS, timeout.millis(), progress());
     note(describe(cluster, selected));
     return ExitCode.OK;

@@ -5,6 +5,7 @@ import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.OlderNodes;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -33,6 +34,7 @@ public final class CrashLoopCommand extends NodesCommand {
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     requireRange("--times", times, 1, Integer.MAX_VALUE);
     OlderNodes.requireNoneBesides(cluster, selected);
+    HeldFault.endOn(cluster.folder(), selected);
     for (int round = 0; round < times; round++) {
       if (round > 0) {
         Threads.sleep(every.millis());

@@ -7,6 +7,7 @@ import io.mq.ctl.cli.base.TimeSpan;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.Membership;
 import io.mq.ctl.cluster.change.ProgramMembership;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cluster.state.FaultFile;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -41,6 +42,7 @@ final class NodeRejoinCommand extends BaseCommand implements Destructive {
     Optional<ProgramMembership> members = ProgramMembership.of(cluster);
     if (members.isPresent()) {
       NodeId selected = selectOne(cluster, node);
+      HeldFault.endOn(cluster.folder(), List.of(selected));
       members.get().replace(selected, timeout.millis(), progress());
       note(selected + " is back.");
       return ExitCode.OK;
@@ -54,6 +56,7 @@ final class NodeRejoinCommand extends BaseCommand implements Destructive {
       return ExitCode.OK;
     }
     NodeId old = selectOne(cluster, node);
+    HeldFault.endOn(cluster.folder(), List.of(old));
     boolean hadFaults =
         new FaultFile(cluster.folder())
             .read().stream().anyMatch(fault -> fault.node().equals(old) && fault.outlivesProcess());

@@ -5,6 +5,7 @@ import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.NodesCommand;
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.change.ProgramMembership;
+import io.mq.ctl.cluster.fault.HeldFault;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.shared.id.NodeId;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class WipeCommand extends NodesCommand implements Destructive {
   @Override
   protected ExitCode run(Cluster cluster, List<NodeId> selected) {
     confirm("Delete all data of " + names(selected) + "?");
+    HeldFault.endOn(cluster.folder(), selected);
     ProgramMembership.of(cluster)
         .ifPresentOrElse(
             members -> members.wipe(selected), () -> cluster.wipe(selected, progress()));

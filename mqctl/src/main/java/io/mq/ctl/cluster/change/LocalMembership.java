@@ -8,6 +8,7 @@ import io.mq.ctl.cluster.OlderNodes;
 import io.mq.ctl.cluster.config.ClusterFile.NodeOverrides;
 import io.mq.ctl.cluster.events.ClusterEvent.FaultBegan;
 import io.mq.ctl.cluster.events.ClusterEvent.Part;
+import io.mq.ctl.cluster.fault.FaultSummary;
 import io.mq.ctl.cluster.host.ThisMachine;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.DataFolder;
@@ -53,13 +54,11 @@ final class LocalMembership extends NodeByNodeMembership {
 
   /** Records which faults a new node inherits, such as those that keep it on one side. */
   private void recordFaults(NodeId node) {
-    for (RecordedFault fault : new FaultFile(cluster.folder()).read()) {
-      if (fault.node().equals(node) && fault.status() == RecordedFault.Status.INHERITED) {
-        String text = node + ": " + fault.spec().describe();
-        long millis = Math.max(0, fault.endMillis() - System.currentTimeMillis());
-        List<Part> parts = List.of(new Part(node, fault.spec()));
-        cluster.actions().record(new FaultBegan(text, millis / 1_000 * 1_000, parts));
-      }
+    for (RecordedFault fault : new FaultFile(cluster.folder()).inheritedBy(node)) {
+      String text = node + ": " + FaultSummary.forPeople(fault.spec().describe());
+      long millis = Math.max(0, fault.endMillis() - System.currentTimeMillis());
+      List<Part> parts = List.of(new Part(node, fault.spec()));
+      cluster.actions().record(new FaultBegan(text, millis / 1_000 * 1_000, parts));
     }
   }
 

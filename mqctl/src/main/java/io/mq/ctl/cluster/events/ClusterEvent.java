@@ -98,7 +98,7 @@ public sealed interface ClusterEvent {
   /** The user has stopped the whole cluster, which ends all faults. */
   record ShutDown() implements ClusterEvent {}
 
-  /** A node reports that its part of a fault has begun or ended, whoever has injected it. */
+  /** A node reports that its part of a fault has begun or ended, even if mqctl did not ask. */
   record FaultReported(NodeId node, boolean hasExpired, String text) implements OfNode {}
 
   /**

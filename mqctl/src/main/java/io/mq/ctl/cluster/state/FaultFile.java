@@ -86,6 +86,13 @@ public record FaultFile(ClusterFolder folder) {
         && peers.stream().noneMatch(peer -> members.contains(peer) || peer.equals(NodeId.CLIENT));
   }
 
+  /** Returns the faults that a new node has inherited, such as those that keep it on one side. */
+  public List<RecordedFault> inheritedBy(NodeId node) {
+    return read().stream()
+        .filter(it -> it.node().equals(node) && it.status() == RecordedFault.Status.INHERITED)
+        .toList();
+  }
+
   /** Writes what {@link #read} returns, so that a node that starts finds its faults. */
   public List<RecordedFault> refresh() {
     return Files.exists(path(folder)) ? change(List::copyOf) : List.of();
