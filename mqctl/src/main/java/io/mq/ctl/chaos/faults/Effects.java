@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -94,6 +95,15 @@ final class Effects {
 
   /** Injects the effect of a fault into some nodes. */
   static Injected inject(PlannedFault fault, Target target, Supplier<List<NodeId>> victims) {
+    return inject(fault, target, victims, (spec, nodes) -> FaultPlan.of(spec, nodes, target.all()));
+  }
+
+  /** Does the same, with a choice of the nodes that enforce the fault of its victims. */
+  static Injected inject(
+      PlannedFault fault,
+      Target target,
+      Supplier<List<NodeId>> victims,
+      BiFunction<FaultSpec, List<NodeId>, FaultPlan> plan) {
     FaultSpec spec = spec(fault.kind(), fault.settings());
     FaultSpec seeded = spec.effect().isRandom() ? spec.seeded(target.random().nextLong()) : spec;
     List<NodeId> nodes = victims.get();
@@ -106,7 +116,7 @@ final class Effects {
         };
     String where = spec.peers().contains(NodeId.CLIENT) ? " on the links to the clients" : way;
     return target.inject(
-        FaultPlan.of(seeded, nodes, target.all()),
+        plan.apply(seeded, nodes),
         nodes,
         FaultDetails.of(spec.effect().describe() + where).onPort(fault.settings().get(PORT)));
   }

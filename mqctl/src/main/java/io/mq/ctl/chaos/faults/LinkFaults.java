@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.faults;
 
 import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.faults.Setting.Unit;
+import io.mq.ctl.cluster.fault.FaultPlan;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.fault.Effect.Bandwidth;
 import io.mq.shared.fault.Effect.Block;
@@ -95,6 +96,10 @@ public final class LinkFaults {
   /** Like a partition, a block leaves the links to spared nodes alone unless it names them. */
   private static Injected block(PlannedFault fault, Target target) {
     boolean namesPeers = fault.settings().has(Effects.PEERS);
-    return Effects.inject(namesPeers ? fault : fault.with(Effects.PEERS, target.all()), target);
+    return Effects.inject(
+        namesPeers ? fault : fault.with(Effects.PEERS, target.all()),
+        target,
+        () -> target.select(fault.nodes()),
+        FaultPlan::onBothEnds);
   }
 }

@@ -34,6 +34,9 @@ public final class OldFaults {
           new Pair("delay", "client-delay", "slow"),
           new Pair("reset", "lost-reply", "reset"));
 
+  /** The two faults of a pair began and ended one right after the other. */
+  private static final long PAIR_NANOS = 1_000_000_000;
+
   private OldFaults() {}
 
   static List<FaultSpan> read(History history, Evidence evidence) {
@@ -74,14 +77,14 @@ public final class OldFaults {
   }
 
   /** Replaces each {@link Pair} of faults by its outage. */
-  private static List<FaultSpan> joined(List<FaultSpan> faults) {
+  static List<FaultSpan> joined(List<FaultSpan> faults) {
     List<FaultSpan> joined = new ArrayList<>(faults);
     for (Pair pair : PAIRS) {
       for (FaultSpan first : ofKind(pair.ofPeers(), faults)) {
         List<FaultSpan> seconds =
             ofKind(pair.ofClients(), faults).stream()
                 .filter(it -> it.victims().equals(first.victims()))
-                .filter(it -> it.overlaps(first.fromNanos(), first.toNanos()))
+                .filter(it -> coincide(first, it))
                 .toList();
         if (!seconds.isEmpty()) {
           joined.removeAll(seconds);
@@ -90,6 +93,13 @@ public final class OldFaults {
       }
     }
     return List.copyOf(joined);
+  }
+
+  /** The faults of a user's schedule may merely overlap, and must then both stay. */
+  private static boolean coincide(FaultSpan one, FaultSpan other) {
+    return one.overlaps(other.fromNanos(), other.toNanos())
+        && Math.abs(one.fromNanos() - other.fromNanos()) <= PAIR_NANOS
+        && Math.abs(one.toNanos() - other.toNanos()) <= PAIR_NANOS;
   }
 
   private static List<FaultSpan> ofKind(String kind, List<FaultSpan> faults) {

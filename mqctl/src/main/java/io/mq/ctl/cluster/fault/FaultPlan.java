@@ -69,6 +69,19 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
     return new FaultPlan(specs);
   }
 
+  /**
+   * Returns a plan for a block between some nodes and the peers that it names. Both ends of each
+   * link hold it, so it also begins while one of them is down.
+   */
+  public static FaultPlan onBothEnds(FaultSpec block, Collection<NodeId> nodes) {
+    SortedSet<Link> links =
+        block.direction() == Direction.IN
+            ? Link.between(block.peers(), nodes, false)
+            : Link.between(nodes, block.peers(), block.direction() == Direction.BOTH);
+    Options options = new Options(block.messages(), block.seed(), block.leaseMillis());
+    return ofLinks(new Block(), links, options).onPort(block.port());
+  }
+
   /** Returns a plan for a fault of disks or clocks. */
   public static FaultPlan ofNodes(Effect effect, Collection<NodeId> nodes, Options options) {
     TreeMap<NodeId, List<FaultSpec>> specs = new TreeMap<>();

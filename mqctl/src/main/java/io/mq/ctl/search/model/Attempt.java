@@ -187,7 +187,11 @@ public record Attempt(
   /** Returns the name of some plain outages in a row, such as {@code long kill db, isolate web}. */
   public static String sequence(Share share, List<Move> moves, UnaryOperator<String> names) {
     return moves.stream()
-        .map(move -> move.kind() + " " + names.apply(move.nodes()))
+        // Accepted findings call it so, also where there are only clients to cut it off from.
+        .map(move ->
+            (move.outage() == Outage.CUT_OFF ? "isolate" : move.kind())
+                + " "
+                + names.apply(move.nodes()))
         .collect(Collectors.joining(", ", share != Share.RECOVERY ? "long " : "", ""));
   }
 

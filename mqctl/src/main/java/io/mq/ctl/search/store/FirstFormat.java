@@ -279,7 +279,7 @@ final class FirstFormat {
                   changed(move.object("aim"), "manner", FaultVariant.THREADS_RUN.name()).fields())
               : move;
       moves.add(changed(changed(named, "outage", outage(move, "kind").name()), "form", form));
-      OldMoves.convert(moves.getLast());
+      OldMoves.convert(moves.getLast(), true);
     }
     return moves;
   }

@@ -2,6 +2,7 @@ package io.mq.ctl.search.store;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.StormFault;
+import io.mq.ctl.search.model.Layout;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
 import java.util.ArrayList;
@@ -18,20 +19,21 @@ final class OldMoves {
   private OldMoves() {}
 
   /** Converts all moves in some JSON. They lie in many parts of the state. */
-  static void convertAll(Object json) throws JsonException {
+  static void convertAll(Object json, Layout layout) throws JsonException {
     if (json instanceof List<?> list) {
       for (Object each : list) {
-        convertAll(each);
+        convertAll(each, layout);
       }
     } else if (json instanceof Map<?, ?> map) {
-      convertAll(new ArrayList<>(map.values()));
+      convertAll(new ArrayList<>(map.values()), layout);
       if (map.containsKey("form") && map.containsKey("outage")) {
-        convert(new JsonObject(Map.of("move", map)).object("move"));
+        convert(new JsonObject(Map.of("move", map)).object("move"), layout.targetCount() > 1);
       }
     }
   }
 
-  static void convert(JsonObject move) throws JsonException {
+  /** Converts one move. A node without peers can only be cut off from its clients. */
+  static void convert(JsonObject move, boolean hasPeers) throws JsonException {
     Outage outage = move.as(FirstFormat.Named.class).outage();
     String form = move.text("form");
     boolean isCell = form.equals("WHOLE") || form.equals("LONG");
@@ -41,7 +43,7 @@ final class OldMoves {
       kind = StormFault.KIND.name();
     } else if (outage.endsInSilence()) {
       settings.put("tells", isCell ? "clients" : "all");
-    } else if (!isCell && outage == Outage.CUT_OFF) {
+    } else if (!isCell && outage == Outage.CUT_OFF && hasPeers) {
       kind = "isolate";
     } else if (!isCell && outage == Outage.RESTART && !move.has("aim")) {
       kind = "terminate";

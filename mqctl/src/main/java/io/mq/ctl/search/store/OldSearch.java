@@ -44,7 +44,7 @@ final class OldSearch {
       return FirstFormat.read(state, layout);
     }
     JsonObject search = state.object("search");
-    OldMoves.convertAll(search.fields());
+    OldMoves.convertAll(search.fields(), layout);
     if (state.number("format") == OF_0_12) {
       return search.as(Saved.class);
     }

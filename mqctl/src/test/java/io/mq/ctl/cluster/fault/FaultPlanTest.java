@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -51,6 +52,24 @@ final class FaultPlanTest {
             nodes.contains(link.from()) || nodes.contains(link.to()) ? 1 : 0,
             times,
             nodes + " " + link);
+      }
+    }
+  }
+
+  @Test
+  void a_block_in_a_schedule_cuts_the_same_links_while_any_one_node_is_down() {
+    List<NodeId> all = List.of(N1, N2, N3);
+    for (Direction direction : Direction.values()) {
+      for (List<NodeId> nodes : List.of(List.of(N1), List.of(N1, N2))) {
+        FaultSpec block = FaultSpec.network(new Block(), 5_000).with(direction).between(all);
+        List<String> cut = FaultPlan.of(block, nodes, all).directions(all, true);
+
+        for (NodeId down : all) {
+          TreeMap<NodeId, List<FaultSpec>> held =
+              new TreeMap<>(FaultPlan.onBothEnds(block, nodes).specs());
+          held.remove(down);
+          assertEquals(cut, new FaultPlan(held).directions(all, true), direction + " " + down);
+        }
       }
     }
   }

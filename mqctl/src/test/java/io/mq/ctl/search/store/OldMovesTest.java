@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
+import io.mq.ctl.search.Model;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Pace;
 import io.mq.shared.json.Json;
@@ -17,6 +19,11 @@ import org.junit.jupiter.api.Test;
 class OldMovesTest {
 
   private static Move read(String outage, String form, String more) throws JsonException {
+    return read(outage, form, more, 3);
+  }
+
+  private static Move read(String outage, String form, String more, int nodes)
+      throws JsonException {
     JsonObject state =
         Json.parse(
             """
@@ -24,7 +31,7 @@ class OldMovesTest {
               "forMillis": 9, "form": "%s"%s}]}
             """
                 .formatted(outage, Pace.SETTLE_MILLIS, form, more));
-    OldMoves.convertAll(state.fields());
+    OldMoves.convertAll(state.fields(), new Model("bank", 150).nodes(nodes).layout());
     return state.objects("moves").getFirst().as(Move.class);
   }
 
@@ -40,6 +47,16 @@ class OldMovesTest {
       assertEquals(cell, read(outage.name(), "WHOLE", ""));
       assertEquals(cell.prolongedTo(9), read(outage.name(), "LONG", ""));
     }
+  }
+
+  @Test
+  void a_single_node_is_still_cut_off_from_its_clients_under_the_name_that_entries_have()
+      throws JsonException {
+    Move move = read("CUT_OFF", "PLAIN", "", 1);
+
+    assertEquals(after(Outage.CUT_OFF), move);
+    assertEquals(
+        "long isolate all", Attempt.sequence(Attempt.Share.SEQUENCES, List.of(move), it -> it));
   }
 
   @Test

@@ -60,13 +60,17 @@ final class RunPicture {
 
   /**
    * A run records its links once the nodes have confirmed a fault, but dates the fault from before
-   * its injection. So the first change after the beginning of a fault moves to that beginning.
+   * its injection. So the first change after the beginning of a fault moves to that beginning,
+   * unless it only mends links: some faults, such as overloaded, change no link at all.
    */
   private static List<TimedEvent> links(RunEvents recorded, List<FaultSpan> faults) {
     List<TimedEvent> changes = new ArrayList<>();
     long previousNanos = Long.MIN_VALUE;
+    LinksChanged before = new LinksChanged(List.of(), List.of());
     for (TimedEvent timed : recorded.all()) {
-      if (timed.event() instanceof LinksChanged) {
+      if (timed.event() instanceof LinksChanged now) {
+        boolean onlyMends =
+            before.cut().containsAll(now.cut()) && before.slow().containsAll(now.slow());
         long afterNanos = previousNanos;
         long nanos =
             faults.stream()
@@ -75,7 +79,8 @@ final class RunPicture {
                 .filter(from -> from > afterNanos && from <= timed.nanos())
                 .max()
                 .orElse(timed.nanos());
-        changes.add(new TimedEvent(nanos, timed.event()));
+        changes.add(new TimedEvent(onlyMends ? timed.nanos() : nanos, now));
+        before = now;
         previousNanos = timed.nanos();
       }
     }

@@ -77,7 +77,10 @@ class ReportPictureTest {
         String kind = List.of("kill", "pause", "isolate").get(random.nextInt(3));
         long op = recorder.beginFault(begin * MILLI, kind, "", node.toString());
         strike(kind, node, begin, random);
+        // This one changes no link, and outlasts the other.
+        long overload = recorder.beginFault((begin + 450) * MILLI, "overloaded", "", "n1");
         recorder.endFault((begin + 500) * MILLI, op, kind, "", node.toString());
+        recorder.endFault((begin + 600) * MILLI, overload, "overloaded", "", "n1");
       }
     }
     Files.write(folder.events(), lines);
@@ -91,6 +94,7 @@ class ReportPictureTest {
       add(late, new LinksChanged(cut, List.of()));
       add(begin + 490, new LinksChanged(List.of(), List.of()));
       claims.add(new Claim(begin, node, "leader", cut));
+      claims.add(new Claim(begin + 450, node, "leader", cut));
       claims.add(new Claim(begin + 500, node, "leader", List.of()));
       return;
     }
