@@ -120,6 +120,27 @@ class SearchIT extends SearchOnRedis {
   }
 
   @Test
+  void shards_in_two_checkouts_are_ok_only_together() throws Exception {
+    writeTest("redis ping");
+    String shard =
+        "mkdir m%1$d && cp cluster.yaml test.sh m%1$d && cd m%1$d && mqctl chaos search -f"
+            + " cluster.yaml --only kill,restart,pause --skip points --for 500ms --shard %1$d/2 --"
+            + " sh ./test.sh";
+    String download = "mkdir -p runs && cp -r m%d/runs/*-shard* runs && mqctl chaos check runs/*";
+
+    assertSays(0, "other shard.*OK Shard 1/2 has found nothing", shell(shard.formatted(1)));
+    assertSays(5, "These shards are missing: 2/2", shell(download.formatted(1)));
+    assertSays(0, "other shard.*OK Shard 2/2 has found nothing", shell(shard.formatted(2)));
+    assertSays(0, "OK The system came back from all 3 faults", shell(download.formatted(2)));
+
+    for (JsonObject cell :
+        Json.parse(Files.readString(folder.resolve("runs/latest/search.json"))).objects("cells")) {
+      assertTrue(Files.exists(folder.resolve(cell.text("schedule"))), cell.text("schedule"));
+    }
+    assertSays(2, "--shard must be like 2/4.*3/2", search("--shard 3/2"));
+  }
+
+  @Test
   void failures_during_an_outage_convict_only_if_availability_is_demanded() throws Exception {
     writeTest("redis ping || { echo 'AssertionError: expected 200, got 500'; exit 1; }");
 

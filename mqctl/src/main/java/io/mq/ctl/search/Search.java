@@ -3,7 +3,6 @@ package io.mq.ctl.search;
 import io.mq.ctl.chaos.drive.launch.ChaosLauncher;
 import io.mq.ctl.chaos.drive.launch.Choices;
 import io.mq.ctl.chaos.drive.trial.Trial;
-import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.drive.Grid;
 import io.mq.ctl.search.drive.Machine;
 import io.mq.ctl.search.drive.Nodes;
@@ -11,6 +10,7 @@ import io.mq.ctl.search.drive.Reading;
 import io.mq.ctl.search.drive.Trials;
 import io.mq.ctl.search.drive.Worker;
 import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Loop;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Progress;
@@ -18,6 +18,7 @@ import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Shard;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.search.store.Fingerprint;
 import io.mq.ctl.search.store.Inputs;
@@ -61,6 +62,7 @@ public final class Search implements AutoCloseable {
    */
   public record Settings(
       Selection selection,
+      Shard shard,
       long timeMillis,
       long outageMillis,
       long longMillis,
@@ -115,18 +117,24 @@ public final class Search implements AutoCloseable {
     Optional<Long> backWithinMillis = choices.backWithinMillis;
     Options options =
         new Options(
-            grid.check(settings.selection()),
-            settings.outageMillis(),
-            settings.longMillis(),
-            settings.confirmations(),
-            backWithinMillis.orElse(0L),
-            backWithinMillis.map(_ -> settings.patientMillis()).orElse(0L),
-            settings.isDeep());
+                grid.check(settings.selection()),
+                settings.outageMillis(),
+                settings.longMillis(),
+                settings.confirmations(),
+                backWithinMillis.orElse(0L),
+                backWithinMillis.map(_ -> settings.patientMillis()).orElse(0L),
+                settings.isDeep())
+            .in(settings.shard());
     grid.misfits(options.selection()).forEach(log.news());
     int most = Nodes.of(trial.system()).areIsolated() ? Machine.mostClusters() : 1;
     Lanes.Capacity capacity =
         new Lanes.Capacity(settings.jobs().orElse(most), settings.jobs().isPresent());
     Fingerprint inputs = Inputs.of(trial, options, settings.runs(), accepted.file());
+    if (!settings.shard().isWhole() && !inputs.isPortable()) {
+      throw ClusterException.usage(
+          "shards must compare their files, but mqctl cannot read them all, or they exceed 1 GiB or"
+              + " 100,000 files; run the search in a smaller folder, or without --shard.");
+    }
     // This default is no part of the inputs, so that a search from before it can be continued.
     choices.isLight = true;
     try (SearchFolder folder =
@@ -134,7 +142,10 @@ public final class Search implements AutoCloseable {
             settings.runs(),
             settings.isFresh(),
             new SearchFolder.Call(
-                inputs, grid.layout(), options, acceptance.digest(), acceptance::accepts),
+                inputs,
+                new Entry.Call(grid.layout(), options, accepted.entries()),
+                acceptance.digest(),
+                TrialKeys::accepting),
             log.news())) {
       Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
       loop.accept(acceptance::accepts);
@@ -145,21 +156,21 @@ public final class Search implements AutoCloseable {
         stop = search.work(endNanos, settings.failsFast());
       }
       search.takeStopped();
+      folder.append(loop.drain());
       SearchResult result =
-          new SearchResult(
-              folder.path(),
-              loop.progress(),
-              acceptance,
-              backWithinMillis.map(Durations::format),
-              stop);
-      Optional<SearchFolder.End> end =
-          loop.progress().isClosed()
-              ? Optional.of(new SearchFolder.End(acceptance.digest(), result.hasOpenFindings()))
-              : Optional.empty();
-      folder.save(loop.saved(), end);
-      result.write();
+          new SearchResult(folder.path(), loop.progress(), acceptance, stop, List.of());
+      conclude(folder, loop.progress(), acceptance, result);
       return result;
     }
+  }
+
+  /** Writes the result of a call, and closes a search that has nothing left to do. */
+  static void conclude(SearchFolder folder, Progress progress, TrialKeys keys, SearchResult result)
+      throws IOException {
+    if (progress.isClosed()) {
+      folder.end(new SearchFolder.End(keys.digest(), result.hasOpenFindings()));
+    }
+    result.write();
   }
 
   private Stop work(long endNanos, boolean failsFast) throws IOException {
@@ -248,7 +259,7 @@ public final class Search implements AutoCloseable {
       case Worker.End.Failed(Throwable problem) -> throw new IllegalStateException(problem);
     }
     releaseUnused();
-    folder.save(loop.saved());
+    folder.append(loop.drain());
     return true;
   }
 

@@ -58,7 +58,7 @@ public final class DrawnSystems {
     assertTrue(sound.progress().isFinished(), model.name);
     assertTrue(sound.status() == Status.OK || model.flakiness + model.collisions > 0, model.name);
     if (sound.status() == Status.OK) {
-      assertHasTriedAll(model, sound);
+      assertHasTriedAll(model, sound.jobs);
     }
   }
 
@@ -67,9 +67,9 @@ public final class DrawnSystems {
   }
 
   /** Asks the clusters what they have survived, and not the search. */
-  private static void assertHasTriedAll(Model model, SimulatedSearch search) {
+  static void assertHasTriedAll(Model model, List<SimulatedSearch.Running> jobs) {
     List<FaultBegun> survived =
-        search.jobs.stream()
+        jobs.stream()
             .flatMap(it -> it.result().stream())
             .filter(Result::isWell)
             .flatMap(it -> it.faults().begun().stream())

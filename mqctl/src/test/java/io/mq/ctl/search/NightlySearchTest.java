@@ -24,7 +24,7 @@ class NightlySearchTest {
 
   private static final Options OPTIONS = SimulatedSearch.options("", "points");
   private static final String MISSED =
-      "UNDECIDED These failed before the last change, and their faults have not struck in the same"
+      "UNDECIDED These have failed before, and their faults have not struck in the same"
           + " way since: ";
   private static final long NIGHT = 45_000;
   private static final long HOURS = 36_000_000;
@@ -84,6 +84,45 @@ class NightlySearchTest {
             .lines(false)
             .toString()
             .contains("did not show"));
+  }
+
+  private static Model exitingAfter(Outage outage) {
+    return Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.move().outage() == outage)
+        .with(it -> it.speaksHttp = true);
+  }
+
+  private static SimulatedSearch after(Saved closed, Model model, long millis) {
+    return new SimulatedSearch(model, 2, OPTIONS)
+        .withJobs(1)
+        .from(closed.afterEnd(model.layout(), OPTIONS, (_, _) -> false))
+        .call(millis);
+  }
+
+  @Test
+  void no_later_search_turns_green_until_the_trial_of_a_confirmed_finding_has_passed() {
+    for (Outage outage : List.of(Outage.KILL, Outage.SLOW, Outage.FAILOVER, Outage.MAINTENANCE)) {
+      Model broken = exitingAfter(outage);
+      SimulatedSearch search = after(Saved.START, broken, HOURS);
+      assertTrue(
+          search.progress().isClosed() && search.status() == Status.VIOLATION, outage.word());
+
+      // On the second night, the tests fail without any fault.
+      SimulatedSearch blocked =
+          new SimulatedSearch(broken, 3, OPTIONS)
+              .distorting(
+                  it -> Stories.changed(it, Stories.failure(it, Symptom.Kind.NOT_BACK), false))
+              .from(search.saved().afterEnd(broken.layout(), OPTIONS, (_, _) -> false))
+              .call(HOURS);
+      assertTrue(blocked.progress().isClosed(), blocked.verdict());
+
+      for (Saved before : List.of(search.saved(), blocked.saved())) {
+        assertFalse(after(before, broken, 1).result().isOnlyUnfinished(), outage.word());
+        SimulatedSearch fixed = after(before, exitingAfter(outage).fixed(), HOURS);
+        assertEquals(Status.OK, fixed.status(), fixed.verdict());
+        assertEquals(
+            Saved.START, fixed.saved().afterEnd(broken.layout(), OPTIONS, (_, _) -> false));
+      }
+    }
   }
 
   @Test
@@ -225,7 +264,7 @@ class NightlySearchTest {
     SimulatedSearch search = night(Stories.soundShop(), OPTIONS, before, HOURS);
 
     assertEquals(
-        "UNDECIDED These failed before the last change, and are not among the trials of this"
+        "UNDECIDED These have failed before, and are not among the trials of this"
             + " search: cache:kill, cache:pause. If the change or the"
             + " options rule them out, give --fresh.",
         search.verdict());

@@ -6,6 +6,8 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Meets;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Conclusions;
+import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Loop;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Progress;
@@ -27,9 +29,6 @@ import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.search.words.TrialNames;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.json.Json;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -72,6 +71,8 @@ public final class SimulatedSearch {
   private Optional<Narrator> narrator = Optional.empty();
   private Optional<Observations.FailedStart> failedStart = Optional.empty();
   private TrialKeys acceptance;
+  private final List<Entry> entries = new ArrayList<>();
+  private Consumer<SimulatedSearch> watcher = _ -> {};
   private Loop loop;
   private long now;
   private int mostAtOnce;
@@ -83,7 +84,7 @@ public final class SimulatedSearch {
     acceptance = new TrialKeys(AcceptedFindings.none("search"), layout);
     // The first numbers of generators with close seeds are close, too.
     random = new Random(new SplittableRandom(seed).nextLong());
-    loop = new Loop(layout, options, capacity, Saved.START);
+    from(Saved.START);
   }
 
   /** Returns the default options, apart from those given. */
@@ -125,17 +126,42 @@ public final class SimulatedSearch {
     return this;
   }
 
-  /** Continues with a saved search. */
+  /** Shows it to a watcher after each job. */
+  SimulatedSearch watching(Consumer<SimulatedSearch> each) {
+    watcher = each;
+    return this;
+  }
+
+  /** Continues with the conclusions of another search. */
   public SimulatedSearch from(Saved saved) {
+    entries.clear();
+    entries.add(new Entry.Inherited(saved));
+    return begin(saved);
+  }
+
+  private SimulatedSearch begin(Saved saved) {
+    entries.add(new Entry.Call(layout, options, acceptance.file().entries()));
     loop = new Loop(layout, options, capacity, saved);
     loop.accept(acceptance::accepts);
     return this;
   }
 
+  /** Returns all that it would have saved. */
+  public List<Entry> entries() {
+    entries.addAll(loop.drain());
+    return List.copyOf(entries);
+  }
+
+  /** Begins a call. {@link ReplayTest} shows that reading its entries would give the same. */
+  private SimulatedSearch beginAgain() {
+    entries.addAll(loop.drain());
+    return begin(saved());
+  }
+
   /** Uses these entries from now on, as a new call would. */
   SimulatedSearch accepting(AcceptedFindings file) {
     acceptance = new TrialKeys(file, layout);
-    return from(saved());
+    return beginAgain();
   }
 
   /** Makes one call of the command. */
@@ -149,7 +175,7 @@ public final class SimulatedSearch {
   }
 
   private SimulatedSearch call(long timeMillis, Supplier<Boolean> isEnough) {
-    from(stored(loop.saved()));
+    beginAgain();
     long endMillis = now + timeMillis;
     long lookMillis = now + LOOK_MILLIS;
     Map<Integer, SimulatedCluster> clusters = new HashMap<>();
@@ -180,19 +206,11 @@ public final class SimulatedSearch {
         now = first.endMillis();
         running.remove(first);
         end(first);
+        watcher.accept(this);
         clusters.keySet().removeIf(lane -> !loop.isUp(lane));
       }
     }
     return this;
-  }
-
-  /** Each call of the command reads what the one before it has written. */
-  private static Saved stored(Saved saved) {
-    try {
-      return Json.parse(Json.write(Json.fields(saved))).as(Saved.class);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private double load(Stream<Job> all) {
@@ -245,7 +263,7 @@ public final class SimulatedSearch {
 
   /** Begins the next job, and stops it when it has shown what this function makes of its result. */
   SimulatedSearch stoppingNext(UnaryOperator<Result> change) {
-    from(stored(loop.saved()));
+    beginAgain();
     Job job = loop.next(Stories.HOURS).getFirst();
     Result result = new SimulatedCluster(model, random).run(job.task(), false, false);
     loop.stopped(job, TrialNames.of(job.task(), layout), change.apply(result));
@@ -271,7 +289,7 @@ public final class SimulatedSearch {
   }
 
   public Saved saved() {
-    return loop.saved();
+    return Conclusions.of(loop);
   }
 
   public Progress progress() {
@@ -287,8 +305,7 @@ public final class SimulatedSearch {
   }
 
   public SearchResult result(Path folder) {
-    return new SearchResult(
-        folder, progress(), acceptance, Optional.of("60s"), SearchResult.Stop.IN_ORDER);
+    return new SearchResult(folder, progress(), acceptance, SearchResult.Stop.IN_ORDER, List.of());
   }
 
   Status status() {

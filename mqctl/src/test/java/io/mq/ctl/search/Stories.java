@@ -75,7 +75,8 @@ public final class Stories {
         start.spentMillis(),
         Optional.of(Outdated.NONE.plus(List.of(keys), places)),
         start.journal(),
-        start.observations());
+        start.observations(),
+        0);
   }
 
   /** Returns the name of a service, and its cells. */

@@ -12,9 +12,13 @@ import io.mq.ctl.checker.workload.Options;
 import io.mq.ctl.checker.workload.Workloads;
 import io.mq.ctl.cli.base.ErrorHandler;
 import io.mq.ctl.cli.base.ExitCode;
+import io.mq.ctl.search.ShardCheck;
+import io.mq.ctl.search.store.Shards;
+import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.shared.check.CheckSettings;
+import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.History;
 import io.mq.shared.history.Values;
 import io.mq.shared.json.JsonObject;
@@ -47,10 +51,12 @@ import picocli.CommandLine.Parameters;
       "and the fewest operations that prove a violation. Needs no cluster. Exit code 4",
       "if any file has a violation, else 2 if any is refused, else 5 if any is",
       "undecided. The folder of a run is judged as the run was, with all of its",
-      "evidence. See docs/testing/histories.md."
+      "evidence. The folders of the shards of a search get one verdict together. See",
+      "docs/testing/histories.md and ci.md."
     },
     footer = {
       "  mqctl chaos check runs/latest",
+      "  mqctl chaos check runs/*-shard*",
       "  mqctl chaos check history.edn --consistency snapshot-isolation"
     })
 final class ChaosCheckCommand extends JudgingCommand {
@@ -58,7 +64,8 @@ final class ChaosCheckCommand extends JudgingCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Folders of runs, or histories: our own, or Jepsen's EDN, JSON or logs")
+      description =
+          "Folders of runs or shards, or histories: our own, or Jepsen's EDN, JSON or logs")
   List<Path> files;
 
   @Option(
@@ -106,11 +113,39 @@ final class ChaosCheckCommand extends JudgingCommand {
       description = "Acknowledged operations required for the verdict OK (default: 1)")
   Integer minimum;
 
+  @Mixin AcceptOption accept;
   @Mixin JunitOption junit;
 
   @Override
   protected ExitCode run() throws Exception {
-    return junit.around("chaos check", this::checkAll);
+    return junit.around("chaos check", this::check);
+  }
+
+  private ExitCode check() throws IOException, ConfigException {
+    if (files.stream().anyMatch(Shards::isSearch)) {
+      return checkShards();
+    }
+    if (accept.path != null) {
+      throw ClusterException.usage("--accept is only for the shards of a search; leave it out.");
+    }
+    return checkAll();
+  }
+
+  private ExitCode checkShards() throws IOException, ConfigException {
+    if (hasOptionsOfHistory()) {
+      throw ClusterException.usage(
+          "shards are judged with the options of their search; give only --accept and --junit.");
+    }
+    SearchResult result = ShardCheck.run(files, accept.read("search"));
+    for (Case each : result.cases(false)) {
+      junit.add(each);
+    }
+    print(result);
+    return ExitCode.valueOf(result.entries().getFirst().status().name());
+  }
+
+  private boolean hasOptionsOfHistory() {
+    return workload != null || minimum != null || !options().isEmpty();
   }
 
   private ExitCode checkAll() throws IOException {
@@ -137,7 +172,7 @@ final class ChaosCheckCommand extends JudgingCommand {
   }
 
   private ExitCode checkRun(RunFolder folder) throws IOException {
-    if (workload != null || minimum != null || !options().isEmpty()) {
+    if (hasOptionsOfHistory()) {
       throw ClusterException.usage(
           "%s is judged with the options of its run; to choose others, check %s."
               .formatted(folder.path(), folder.history()));

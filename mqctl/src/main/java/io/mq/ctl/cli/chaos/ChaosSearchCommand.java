@@ -5,7 +5,6 @@ import io.mq.ctl.chaos.drive.launch.Choices;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.words.report.JunitFile;
-import io.mq.ctl.cli.base.BaseCommand;
 import io.mq.ctl.cli.base.ExitCode;
 import io.mq.ctl.cli.base.FileOptions;
 import io.mq.ctl.cli.base.ShutdownGuard;
@@ -14,6 +13,7 @@ import io.mq.ctl.cli.output.StandardStream;
 import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.search.Search;
 import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Shard;
 import io.mq.ctl.search.words.SearchLog;
 import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.support.ClusterException;
@@ -45,7 +45,7 @@ import picocli.CommandLine.Option;
       "  mqctl chaos search -f compose.yaml --only db,kill --back-within 10s -- pytest",
       "  mqctl chaos search -f cluster.yaml --workload lin-kv --skip slow"
     })
-final class ChaosSearchCommand extends BaseCommand {
+final class ChaosSearchCommand extends JudgingCommand {
 
   private static final long TIME_MILLIS = 600_000;
 
@@ -112,6 +112,12 @@ final class ChaosSearchCommand extends BaseCommand {
           "Clusters that work at the same time (default: as many as the machine has room for)")
   Integer jobs;
 
+  @Option(
+      names = "--shard",
+      paramLabel = "K/N",
+      description = "Run share K of N; chaos check joins the folders of all shards")
+  String shard = Shard.WHOLE.toString();
+
   @Option(names = "--fresh", description = "Start again instead of continuing an unfinished search")
   boolean isFresh;
 
@@ -163,6 +169,7 @@ final class ChaosSearchCommand extends BaseCommand {
     Search.Settings settings =
         new Search.Settings(
             new Selection(List.copyOf(only), List.copyOf(skip)),
+            shard(),
             DriverOptions.millis("--time", time).orElse(TIME_MILLIS),
             DriverOptions.millis("--for", outage).orElse(0L),
             DriverOptions.millis("--long", longOutage).orElse(Outage.LONG_MILLIS),
@@ -203,6 +210,14 @@ final class ChaosSearchCommand extends BaseCommand {
     return isAllowed ? ExitCode.OK : ExitCode.valueOf(status.name());
   }
 
+  private Shard shard() {
+    return Shard.parse(shard)
+        .orElseThrow(() ->
+            ClusterException.usage(
+                "--shard must be like 2/4, with a share from 1 to the number of shards, which is at most %d; got \"%s\"."
+                    .formatted(Shard.MAX_COUNT, shard)));
+  }
+
   private SearchLog log(LiveLine live) {
     return live == null
         ? new SearchLog(this::note, this::note, _ -> {}, isVerbose() ? this::note : _ -> {})
@@ -223,16 +238,5 @@ final class ChaosSearchCommand extends BaseCommand {
     Choices choices = new Choices(system, this::cluster);
     driver.choose(choices, spec.commandLine().getParseResult(), false);
     return choices;
-  }
-
-  private void print(SearchResult result) {
-    if (!isTable()) {
-      printer().record(result.asMap());
-      out().flush();
-      return;
-    }
-    List<String> lines = isQuiet() ? result.quietLines() : result.lines(isVerbose());
-    lines.forEach(line -> out().println(style().text(line)));
-    out().flush();
   }
 }

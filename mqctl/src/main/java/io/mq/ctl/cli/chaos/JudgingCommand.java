@@ -3,6 +3,7 @@ package io.mq.ctl.cli.chaos;
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.cli.base.BaseCommand;
+import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.ResultText;
 import java.util.LinkedHashMap;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** A command that prints the verdicts of runs. */
+/** A command that prints the verdicts of runs or searches. */
 abstract class JudgingCommand extends BaseCommand {
 
   /** Prints a verdict for people, or passes its fields to {@code records}. */
@@ -33,6 +34,18 @@ abstract class JudgingCommand extends BaseCommand {
             .lines(isVerbose());
     out().print(folder + ": ");
     lines.stream().limit(isQuiet() ? 1 : lines.size()).map(style()::text).forEach(out()::println);
+    out().flush();
+  }
+
+  /** Prints the result of a search. */
+  final void print(SearchResult result) {
+    if (!isTable()) {
+      printer().record(result.asMap());
+      out().flush();
+      return;
+    }
+    List<String> lines = isQuiet() ? result.quietLines() : result.lines(isVerbose());
+    lines.forEach(line -> out().println(style().text(line)));
     out().flush();
   }
 

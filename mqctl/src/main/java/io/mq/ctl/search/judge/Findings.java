@@ -33,7 +33,6 @@ public final class Findings {
   private final Options options;
   private final Ledger ledger;
   private final Map<Integer, Suspicion> all = new LinkedHashMap<>();
-  private int lastId;
 
   /** These follow from the findings, and are kept because each choice of a trial asks for them. */
   private final Map<Integer, Suspicion.Need> needs = new HashMap<>();
@@ -46,12 +45,10 @@ public final class Findings {
 
   private BiPredicate<Site, Outcome> accepts = (_, _) -> false;
 
-  /** Takes the saved findings, and the highest id that has been given out. */
-  public Findings(List<Suspicion> saved, int usedId, Options options, Ledger ledger) {
+  public Findings(List<Suspicion> saved, Options options, Ledger ledger) {
     this.options = options;
     this.ledger = ledger;
     saved.forEach(finding -> all.put(finding.id(), finding));
-    lastId = saved.stream().mapToInt(Suspicion::id).reduce(usedId, Math::max);
     index();
   }
 
@@ -167,14 +164,14 @@ public final class Findings {
   }
 
   /** Adds and returns a finding. It is a violation at once if no cause could excuse its result. */
-  Suspicion add(Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
+  Suspicion add(
+      int id, Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
     // An assertion may be about a file that two runs of the tests have shared.
     boolean isWrong =
         outcome.shows(kind ->
             kind == Symptom.Kind.WRONG_RESULT || (kind.isWrongResult() && first.wasAlone()));
     Proof proof = isWrong ? Proof.NONE.proven() : Proof.NONE;
-    Suspicion finding =
-        new Suspicion(++lastId, outcome, mayBeChance, recipe, first, proof, 0, List.of());
+    Suspicion finding = new Suspicion(id, outcome, mayBeChance, recipe, first, proof, 0, List.of());
     // Each accepted one closes an attempt, so those are bounded too.
     if (all.size() - accepted.size() < MAX_FINDINGS
         || (isWrong && !hasViolation())

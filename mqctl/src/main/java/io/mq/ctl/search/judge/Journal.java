@@ -41,6 +41,12 @@ public final class Journal {
       boolean isEvidence,
       List<Cued.Stormed> storms) {
 
+    /** Returns the same run of a finding whose id has been raised. */
+    public Entry shifted(int offset) {
+      return new Entry(
+          folder, purpose, finding.map(id -> id + offset), failure, isEvidence, storms);
+    }
+
     /** A repeat that has failed in another way confirms a finding, but has not shown it. */
     public boolean shows(Suspicion other) {
       return isEvidence && looksLike(other);
@@ -65,11 +71,6 @@ public final class Journal {
   /** Returns the runs of a finding in their order. The first ones may be missing. */
   public List<Entry> of(int finding) {
     return entries.stream().filter(it -> it.finding().equals(Optional.of(finding))).toList();
-  }
-
-  /** Returns the highest id that a finding has had, also one that was dismissed since. */
-  int lastFinding() {
-    return entries.stream().flatMap(it -> it.finding().stream()).reduce(0, Math::max);
   }
 
   /** Takes a trial of the plan, and the finding that it has begun. */

@@ -38,10 +38,11 @@ public record Judge(Knowledge known, Intent intent) {
   /**
    * Takes a run.
    *
+   * @param number becomes the id of a finding that it begins
    * @param past what its cluster had seen before
    * @param wasAlone whether no other job ran meanwhile
    */
-  public void take(Job job, Round round, List<Job.Step> past, boolean wasAlone) {
+  public void take(int number, Job job, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     known.baseline.noteEnded(result.sights().ended());
     boolean hasPassed = result.outcome().kind() == Outcome.Kind.BACK;
@@ -49,7 +50,7 @@ public record Judge(Knowledge known, Intent intent) {
     switch (job.task()) {
       case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
       case Task.Try task -> {
-        Optional<Suspicion> finding = tried(task, round, past, wasAlone);
+        Optional<Suspicion> finding = tried(number, task, round, past, wasAlone);
         known.journal.tried(result, finding);
       }
       case Task.Repeat task -> {
@@ -214,7 +215,7 @@ public record Judge(Knowledge known, Intent intent) {
 
   /** Returns the finding that the trial begins, if it has one. */
   private Optional<Suspicion> tried(
-      Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
+      int number, Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     if (task.attempts().getFirst().isCell()
         && wasMissed(task.script().moves().getFirst(), result, wasAlone)) {
@@ -237,10 +238,10 @@ public record Judge(Knowledge known, Intent intent) {
       count(round, false);
     } else if (!suspects(task, result).isEmpty()) {
       count(round, true);
-      return Optional.of(suspectAnswers(round, suspects(task, result), wasAlone));
+      return Optional.of(suspectAnswers(number, round, suspects(task, result), wasAlone));
     } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
       count(round, false);
-      return Optional.of(suspect(task, round, past, wasAlone));
+      return Optional.of(suspect(number, task, round, past, wasAlone));
     } else {
       count(round, round.attempts().size() == 1 && (wasAlone || !result.isStarved()));
       if (round.state(0) == State.MISSED) {
@@ -331,7 +332,8 @@ public record Judge(Knowledge known, Intent intent) {
     }
   }
 
-  private Suspicion suspect(Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
+  private Suspicion suspect(
+      int number, Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     List<Attempt> begun = round.begun();
     List<Attempt> all =
@@ -358,13 +360,14 @@ public record Judge(Knowledge known, Intent intent) {
             counted(own, result));
     Suspicion finding =
         known.findings.add(
-            outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
+            number, outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
     dismissFlakes();
     return finding;
   }
 
   /** The repeats believe the cases that have failed, and so end at the first wrong answer. */
-  private Suspicion suspectAnswers(Round round, List<SeenFailure> failures, boolean wasAlone) {
+  private Suspicion suspectAnswers(
+      int number, Round round, List<SeenFailure> failures, boolean wasAlone) {
 
     SeenFailure first = failures.getFirst();
 
@@ -398,6 +401,7 @@ public record Judge(Knowledge known, Intent intent) {
             .toList();
     Recipe recipe = new Recipe(round.attempts(), 0, Optional.of(others));
     return known.findings.add(
+        number,
         outcome,
         true,
         recipe,

@@ -66,7 +66,7 @@ public final class Knowledge {
     trust = new Trust(saved.trust());
     oddities = new Oddities(saved.oddities());
     journal = new Journal(saved.journal());
-    findings = new Findings(saved.findings(), journal.lastFinding(), options, ledger);
+    findings = new Findings(saved.findings(), options, ledger);
     slowestMillis = saved.slowestMillis();
     outdated = saved.outdated().orElse(Outdated.NONE);
     hasChanged = saved.outdated().isPresent();

@@ -84,6 +84,10 @@ public record Suspicion(
     record Control() implements Need {}
   }
 
+  public Suspicion numbered(int other) {
+    return new Suspicion(other, outcome, mayBeChance, recipe, first, proof, cursor, also);
+  }
+
   /** Returns the attempt after which it shows. */
   public Attempt subject() {
     return recipe.steps().getLast();

@@ -1,11 +1,10 @@
 package io.mq.ctl.search.loop;
 
-import io.mq.ctl.search.judge.Judge;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.ParallelSafety;
 import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.judge.Site;
-import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.loop.Entry.NotStarted.Remedy;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Layout;
@@ -15,14 +14,14 @@ import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.search.order.Order;
-import io.mq.ctl.search.plan.Plan;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.BiPredicate;
 
 /**
  * A search as a state machine. Its caller asks for {@link #next} jobs, carries them out, and
- * reports the end of each, in any order. Not thread-safe.
+ * reports the end of each, in any order. It turns each end into {@link Entry entries}, which alone
+ * change what it knows. Not thread-safe.
  *
  * <p>Invariant: while no job runs and there is time, {@link #next} returns a job unless {@link
  * Progress#isFinished}. So a search that has run out of jobs has nothing left.
@@ -34,50 +33,50 @@ public final class Loop {
 
   private static final int TEST_RUNS_IN_OVERTIME = 5;
 
+  final State state;
   private final Knowledge known;
-  private final Plan plan;
-  private final Judge judge;
   private final Order order;
   private final Lanes lanes;
-  private Observations observations;
+
+  /** The entries since the last {@link #drain}. Each job makes at most two. */
+  private final List<Entry> news = new ArrayList<>();
+
   private boolean hasSupervised;
   private boolean hasAdvanced;
 
   /** Begins or continues a search. */
   public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
-    known = new Knowledge(layout, options, saved);
-    plan = new Plan(known, saved.catalog());
-    judge = new Judge(known, plan);
+    state = new State(layout, options, saved);
+    known = state.known;
     lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
-    order = new Order(known, plan, lanes, saved.spentMillis());
-    observations = saved.observations().forNextCall();
+    order = new Order(known, state.plan, lanes, state.spentMillis);
     hasSupervised = known.baseline.pace().isPresent() && known.baseline.prefersSupervisors();
   }
 
   /** Says which failures the team has accepted. The caller does so before the first job. */
   public void accept(BiPredicate<Site, Outcome> test) {
-    known.findings.accept(test);
-    plan.changed();
+    state.accept(test);
   }
 
   private boolean mustRunAlone() {
     return known.safety.answer() == ParallelSafety.Answer.NO;
   }
 
-  public Saved saved() {
-    return new Saved(
-        known.baseline.saved(),
-        known.safety.answer(),
-        plan.catalog.saved(),
-        known.ledger.all(),
-        known.trust.saved(),
-        known.oddities.saved(),
-        known.findings.all(),
-        known.slowestMillis(),
-        order.spentMillis(),
-        Optional.of(known.outdated).filter(_ -> known.hasChanged),
-        known.journal.all(),
-        observations);
+  /** Returns the entries that it has made since the last time. The caller saves them. */
+  public List<Entry> drain() {
+    List<Entry> entries = List.copyOf(news);
+    news.clear();
+    return entries;
+  }
+
+  private void record(Entry.Event event) {
+    state.apply(event);
+    news.add(event);
+  }
+
+  private void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
+    Order.Cost cost = order.end(job, begun, millis, isKept);
+    record(new Entry.Spent(cost.share(), cost.millis()));
   }
 
   /** See {@link Order#next}. */
@@ -104,7 +103,7 @@ public final class Loop {
 
   /** Returns a view of what is known now. */
   public Progress progress() {
-    return new Progress(known, plan, observations);
+    return state.progress();
   }
 
   /** Returns true while a lane has a cluster. The caller removes those of the others. */
@@ -126,12 +125,12 @@ public final class Loop {
   /** Takes the end of a job that only had to start its cluster. */
   public void started(Job job, long millis) {
     hasSupervised |= job.isSupervised();
-    order.end(job, List.of(), millis, true);
+    end(job, List.of(), millis, true);
   }
 
   /** Takes a run whose client has met the data of an earlier run. Its job is simply open again. */
   public void spoilt(Job job, long millis) {
-    order.end(job, List.of(), millis, false);
+    end(job, List.of(), millis, false);
     lanes.stopSharing();
   }
 
@@ -141,21 +140,20 @@ public final class Loop {
    * @return false if the search cannot continue
    */
   public boolean notStarted(Job job, Observations.FailedStart start, long millis) {
-    observations = observations.plus(start);
     boolean wasAlone = lanes.wasAlone(job);
-    order.end(job, List.of(), millis, false);
+    end(job, List.of(), millis, false);
     boolean isRetry = known.baseline.retriesSupervisors();
     if (!isRetry && lanes.most() > 1 && (lanes.up() > 0 || job.task() instanceof Task.Start)) {
       // The clusters may want the same port, or more memory than there is.
       lanes.keepOne();
-      judge.secondClusterFailed();
+      record(new Entry.NotStarted(start, Remedy.ONE_CLUSTER));
       return true;
     }
     if (job.isSupervised() && (isRetry || !hasSupervised)) {
-      judge.supervisorsFailed(start.problem());
-      plan.changed();
+      record(new Entry.NotStarted(start, Remedy.NO_SUPERVISORS));
       return job.task() instanceof Task.Baseline || job.task() instanceof Task.Try;
     }
+    record(new Entry.NotStarted(start, Remedy.NONE));
     return job.task() instanceof Task.Start || !wasAlone;
   }
 
@@ -167,38 +165,25 @@ public final class Loop {
    */
   public List<Attempt> observe(Job job, Result result, long millis) {
     hasSupervised |= job.isSupervised();
-    observations = observations.plus(result.observed());
     boolean wasAlone = lanes.wasAlone(job);
     hasAdvanced |= !job.task().attempts().isEmpty() || job.task() instanceof Task.Control;
     List<Job.Step> past = lanes.past(job);
     Round round = new Round(job.task().attempts(), result);
-    order.end(
+    end(
         job,
         round.begun(),
         millis,
         result.isWell()
             && !(job.task() instanceof Task.Watch)
             && known.mayReuseAfter(Attempt.moves(round.attempts())));
-    if (job.task() instanceof Task.Baseline && result.outcome().kind() == Outcome.Kind.BACK) {
-      plan.catalog.addBaseline(result, judge::forgetMisses);
-      if (result.tests().shareReports() && !lanes.isFixed()) {
-        judge.testsShareFiles();
-      }
-    }
-    if (job.task() instanceof Task.Try task
-        && !task.attempts().getFirst().isCell()
-        && !task.attempts().getFirst().isStorm()) {
-      plan.catalog.add(round);
-    }
-    List<Integer> earlier = known.findings.all().stream().map(Suspicion::id).toList();
-    judge.take(job, round, past, wasAlone);
+    int number = state.nextRun();
+    record(new Entry.Ran(number, job, past, wasAlone, lanes.isFixed(), result));
     known.findings.open().stream()
-        .filter(it -> !earlier.contains(it.id()))
+        .filter(it -> it.id() == number)
         .forEach(it -> order.suspected(job, it));
     if (mustRunAlone() && lanes.most() > 1) {
       lanes.keepOne();
     }
-    plan.changed();
     return round.attempts().subList(0, round.reached());
   }
 
@@ -209,19 +194,10 @@ public final class Loop {
    * @param result what its run had shown by then
    */
   public void stopped(Job job, String name, Result result) {
-    Outcome outcome = result.outcome();
-    Observations.Stopped run =
-        new Observations.Stopped(
-            name,
-            job.task() instanceof Task.Try task
-                ? new Round(task.attempts(), result).begun()
-                : List.of(),
-            outcome.run().folder(),
-            outcome.symptom().map(_ -> outcome.reason()),
-            result.observed().silence());
-    observations = observations.plus(result.observed());
-    if (!result.faults().begun().isEmpty() || run.hasSeenSomething()) {
-      observations = observations.plus(run);
-    }
+    List<Attempt> struck =
+        job.task() instanceof Task.Try task
+            ? new Round(task.attempts(), result).begun()
+            : List.of();
+    record(new Entry.Stopped(name, struck, result));
   }
 }

@@ -86,8 +86,22 @@ public record Observations(
         failedStarts,
         Stream.concat(raft.stream(), run.raft().stream()).reduce(RaftCoverage::plus),
         Stream.concat(forgotten.stream(), run.forgotten().stream())
-            .reduce((first, _) ->
-                new Observed.Forgotten(first.sentence(), first.folder(), first.runs() + 1)));
+            .reduce((first, more) ->
+                new Observed.Forgotten(
+                    first.sentence(), first.folder(), first.runs() + more.runs())));
+  }
+
+  /** Adds those of another shard. */
+  Observations plus(Observations other) {
+    Observations all =
+        plus(new Observed(other.errors, other.lags, Optional.empty(), other.raft, other.forgotten));
+    for (Stopped run : other.stopped) {
+      all = all.plus(run);
+    }
+    for (FailedStart start : other.failedStarts) {
+      all = all.plus(start);
+    }
+    return all;
   }
 
   Observations plus(Stopped run) {
@@ -105,7 +119,8 @@ public record Observations(
       FailedStart old = alike.get();
       all.set(
           all.indexOf(old),
-          new FailedStart(old.problem, old.output, old.file, old.wasSupervised, old.count + 1));
+          new FailedStart(
+              old.problem, old.output, old.file, old.wasSupervised, old.count + start.count));
     } else if (all.size() < MAX_OTHERS) {
       all.add(start);
     }

@@ -16,6 +16,7 @@ import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.model.Shard;
 import io.mq.ctl.search.model.Topology;
 import io.mq.ctl.search.plan.Plan;
 import java.util.ArrayList;
@@ -50,6 +51,10 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
     return known.layout;
   }
 
+  public Shard shard() {
+    return known.options.shard();
+  }
+
   /** Returns the times of the trials; empty until the load has passed without faults. */
   public Optional<Pace> pace() {
     return known.baseline.pace();
@@ -82,7 +87,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
 
   /** Returns the attempts that are left, also those of the second pass. */
   public List<Attempt> open() {
-    return plan.attempts().filter(known::isOpen).toList();
+    return plan.own().filter(known::isOpen).toList();
   }
 
   /** Returns the attempts that failed before the inputs changed, and have not run since. */
@@ -278,6 +283,9 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
             .map(Suspicion::outcome)
             .or(() -> tally.filter(it -> it.isFinal() || it.isDoubt()).flatMap(Tally::outcome))
             .orElse(Outcome.UNTRIED);
+    if (outcome.kind() == Outcome.Kind.UNTRIED && !plan.isOwn(attempt)) {
+      outcome = Outcome.of(Why.OTHER_SHARD.about(""));
+    }
     if (outcome.kind() == Outcome.Kind.BACK
         && attempt.nodes().stream().allMatch(topology()::isUnseen)) {
       outcome = outcome.remarking(Why.UNSEEN.about(service.name()));

@@ -27,14 +27,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * All that a later call needs to continue a search. The jobs that were running are simply open.
+ * The conclusions of a search between two calls. The jobs that were running are simply open.
+ * Releases up to 0.12.0 saved them under these names, in the place of the {@link Entry entries}.
  *
  * @param slowestMillis the longest time that the system has needed to come back
  * @param spentMillis by the names of the shares
- * @param outdated absent unless the inputs of the search have changed
+ * @param outdated absent unless it has inherited from a search of other inputs, or a closed one
+ * @param lastRun the number of the latest run; 0 in those of old releases
  */
 public record Saved(
     Baseline.Saved calm,
@@ -48,7 +51,8 @@ public record Saved(
     Map<String, Long> spentMillis,
     Optional<Outdated> outdated,
     List<Journal.Entry> journal,
-    Observations observations)
+    Observations observations,
+    int lastRun)
     implements Knowledge.Saved {
 
   /** A search that has not begun. */
@@ -67,7 +71,30 @@ public record Saved(
         Map.of(),
         outdated,
         List.of(),
-        Observations.NONE);
+        Observations.NONE,
+        0);
+  }
+
+  /** Returns the highest number that a run or a finding has had, also one that was dismissed. */
+  int lastNumber() {
+    return Stream.concat(
+            findings.stream().map(Suspicion::id),
+            journal.stream().flatMap(it -> it.finding().stream()))
+        .reduce(lastRun, Math::max);
+  }
+
+  /**
+   * Returns the start of the next search, after this one is closed. It inherits only the confirmed
+   * findings, and the earlier failures whose trials have not passed since.
+   */
+  public Saved afterEnd(Layout layout, Options options, BiPredicate<Site, Outcome> accepts) {
+    Outdated earlier = outdated.orElse(Outdated.NONE);
+    Saved next =
+        next(layout, options, accepts, it -> it.isProven() || earlier.hasFailed(it.subject()));
+    Outdated failures = next.outdated().orElseThrow().onlyFailures();
+    return failures.failed().isEmpty()
+        ? START
+        : start(next.catalog().points(), Optional.of(failures));
   }
 
   /**
@@ -75,6 +102,15 @@ public record Saved(
    * first, and the way to each point at which something has failed.
    */
   public Saved afterChange(Layout layout, Options options, BiPredicate<Site, Outcome> accepts) {
+    return next(layout, options, accepts, _ -> true);
+  }
+
+  /** Takes a test of which open findings must be tried again. */
+  private Saved next(
+      Layout layout,
+      Options options,
+      BiPredicate<Site, Outcome> accepts,
+      Predicate<Suspicion> stays) {
     Knowledge old = new Knowledge(layout, options, this);
     old.findings.accept(accepts);
     List<String> tried = new ArrayList<>();
@@ -89,8 +125,8 @@ public record Saved(
         tried.add(tally.point()); // Its other attempts never run, and must not stay first.
       }
     }
-    findings.forEach(it -> tried.add(it.subject().key()));
-    Outdated all = old.outdated.plus(tried, failures(old, accepts));
+    findings.stream().filter(old.findings::isAccepted).forEach(it -> tried.add(it.subject().key()));
+    Outdated all = old.outdated.plus(tried, failures(old, accepts, stays));
 
     Set<String> selectors =
         new HashSet<>(List.of(Move.SAME, Move.OTHERS, "leader", "follower", "all"));
@@ -107,9 +143,10 @@ public record Saved(
   }
 
   /** Returns the places of the attempts that must pass after a change, by their keys. */
-  private Map<String, String> failures(Knowledge old, BiPredicate<Site, Outcome> accepts) {
+  private Map<String, String> failures(
+      Knowledge old, BiPredicate<Site, Outcome> accepts, Predicate<Suspicion> stays) {
     Map<String, String> failed = new HashMap<>();
-    for (Suspicion finding : old.findings.open()) {
+    for (Suspicion finding : old.findings.open().stream().filter(stays).toList()) {
       for (Attempt step : finding.recipe().steps()) {
         // Shortening may have dropped the move that an attempt is named after.
         String place = old.ledger.tally(step.key()).map(this::place).orElseGet(step::place);

@@ -20,7 +20,41 @@ public record Options(
     int confirmations,
     long backWithinMillis,
     long patientMillis,
-    boolean isDeep) {
+    boolean isDeep,
+    Shard shard) {
+
+  /** Creates those of a whole search. */
+  public Options(
+      Selection selection,
+      long outageMillis,
+      long longMillis,
+      int confirmations,
+      long backWithinMillis,
+      long patientMillis,
+      boolean isDeep) {
+    this(
+        selection,
+        outageMillis,
+        longMillis,
+        confirmations,
+        backWithinMillis,
+        patientMillis,
+        isDeep,
+        Shard.WHOLE);
+  }
+
+  /** Returns the same for one shard. */
+  public Options in(Shard other) {
+    return new Options(
+        selection,
+        outageMillis,
+        longMillis,
+        confirmations,
+        backWithinMillis,
+        patientMillis,
+        isDeep,
+        other);
+  }
 
   /** Returns the limit for coming back in a run, which may have been shortened. */
   public long limitMillis(Task.Script script) {

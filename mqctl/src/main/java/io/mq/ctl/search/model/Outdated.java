@@ -64,6 +64,11 @@ public record Outdated(Map<String, Long> ranks, Map<String, String> places) {
     return new Outdated(all, known);
   }
 
+  /** Returns the same without the order of the attempts that have not failed. */
+  public Outdated onlyFailures() {
+    return NONE.plus(List.of(), places);
+  }
+
   /** Returns the keys of the attempts that had a finding before a change. */
   public List<String> failed() {
     return ranks.keySet().stream().filter(this::hasFailed).sorted().toList();

@@ -16,6 +16,8 @@ public record Remark(Why why, String subject, Optional<SeenFailure> failure) {
     UNTRIED(Outcome.Kind.UNTRIED),
     /** Its only trial was stopped before its end. */
     STOPPED(Outcome.Kind.UNTRIED),
+    /** Its trial belongs to another shard. */
+    OTHER_SHARD(Outcome.Kind.IDLE),
     JOB_ENDED(Outcome.Kind.IDLE),
     NO_HTTP(Outcome.Kind.IDLE),
     NO_DATA(Outcome.Kind.IDLE),

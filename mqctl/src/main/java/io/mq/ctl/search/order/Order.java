@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * Chooses the jobs that begin next. It only reorders and packs what the plan and the findings need.
@@ -34,7 +33,7 @@ public final class Order {
   private final Rounds rounds;
   private final Confirmations confirmations;
 
-  /** By the names of the shares. */
+  /** By the names of the shares. The caller adds each {@link Cost} to it. */
   private final Map<String, Long> spentMillis;
 
   /** The watches that begin next. Each already holds a lane, which bounds this list. */
@@ -46,14 +45,13 @@ public final class Order {
     this.known = known;
     this.plan = plan;
     this.lanes = lanes;
-    this.spentMillis = new TreeMap<>(spentMillis);
+    this.spentMillis = spentMillis;
     rounds = new Rounds(known, plan, lanes, new Ranking(known, plan));
     confirmations = new Confirmations(known, lanes);
   }
 
-  public Map<String, Long> spentMillis() {
-    return new TreeMap<>(spentMillis);
-  }
+  /** The time that a job has taken from its share. */
+  public record Cost(Share share, long millis) {}
 
   /**
    * Returns the jobs to begin now.
@@ -160,7 +158,7 @@ public final class Order {
     return known.safety.answer() == ParallelSafety.Answer.UNKNOWN
         && lanes.hasSpare()
         && leftMillis > known.pace().usualMillis()
-        && plan.attempts().filter(known::isOpen).limit(WORTH_A_PAIR).count() == WORTH_A_PAIR;
+        && plan.own().filter(known::isOpen).limit(WORTH_A_PAIR).count() == WORTH_A_PAIR;
   }
 
   /** Starts the clusters that are missing for a pair of runs, and then both runs. */
@@ -180,10 +178,10 @@ public final class Order {
   }
 
   /** Ends a job. Its cluster is given up unless it is kept for another. */
-  public void end(Job job, List<Attempt> begun, long millis, boolean isKept) {
+  public Cost end(Job job, List<Attempt> begun, long millis, boolean isKept) {
     Work work = lanes.end(job, begun, millis, isKept);
     // A job that runs alone takes the time of all lanes.
     boolean takesAll = work.isAlone() && known.safety.isAllowed();
-    spentMillis.merge(work.share().name(), millis * (takesAll ? lanes.limit() : 1), Long::sum);
+    return new Cost(work.share(), millis * (takesAll ? lanes.limit() : 1));
   }
 }

@@ -54,7 +54,7 @@ record Ranking(Knowledge known, Plan plan) {
 
   List<Attempt> attempts() {
     Stream<Attempt> plain =
-        plan.attempts()
+        plan.own()
             .filter(it -> it.point().isEmpty())
             .sorted(
                 Comparator.comparing((Attempt it) -> !it.follows().isEmpty())
@@ -70,7 +70,7 @@ record Ranking(Knowledge known, Plan plan) {
 
   private Stream<Attempt> atPoints(boolean isFirstPass) {
     List<Slot> slots = new ArrayList<>();
-    plan.attempts()
+    plan.own()
         .filter(it -> it.follows().isEmpty() == isFirstPass)
         .forEach(
             it -> plan.catalog.get(it.point()).ifPresent(point -> slots.add(new Slot(it, point))));

@@ -69,14 +69,16 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
             .collect(Collectors.toSet());
     List<Attempt> ready =
         ranking.attempts().stream()
-            .filter(it -> known.isOpen(it) && known.isDue(it) && isFree.test(it))
+            .filter(it -> known.isOpen(it) && plan.isDue(it) && isFree.test(it))
             // One trial is enough to learn that a point does not come again.
             .filter(it -> !awaited.contains(it.point()))
             // What has missed its point once is likely to miss it again.
             .sorted(Comparator.comparing(it -> known.ledger.is(it.key(), State.MISSED)))
             .toList();
     Comparator<Attempt> byUrgency =
-        Comparator.comparingLong(known.outdated::rank).thenComparing(this::urgency);
+        Comparator.comparing(plan::mayBeForeign)
+            .thenComparingLong(known.outdated::rank)
+            .thenComparing(this::urgency);
     Optional<Attempt> top = ready.stream().min(byUrgency);
     Map<Share, List<Attempt>> shares =
         ready.stream()
@@ -105,7 +107,7 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
 
   /** Returns true while some trials have the machine to themselves. */
   boolean hasUrgentTrials() {
-    return plan.attempts()
+    return plan.own()
         .anyMatch(it -> urgency(it).compareTo(Urgency.DEPENDENCY) < 0 && known.isOpen(it));
   }
 

@@ -43,8 +43,7 @@ public final class Plan implements Judge.Intent {
   /** Must be called whenever something has become known that may change it. */
   public void changed() {
     attempts.clear();
-    cells.clear();
-    usable.clear();
+    forgetLookups();
     samples = new Samples(known, catalog);
     if (known.baseline.pace().isPresent()) {
       Stream.of(
@@ -57,12 +56,37 @@ public final class Plan implements Judge.Intent {
     }
   }
 
+  /** Must be called before a run is judged, so that nothing depends on what was asked before. */
+  public void forgetLookups() {
+    cells.clear();
+    usable.clear();
+  }
+
   /**
    * Returns all attempts, also those that have run. Each keeps its key from one release to the
    * next.
    */
   public Stream<Attempt> attempts() {
     return attempts.values().stream();
+  }
+
+  /** Returns the attempts that are not left to other shards. */
+  public Stream<Attempt> own() {
+    return attempts().filter(this::isOwn);
+  }
+
+  public boolean isOwn(Attempt attempt) {
+    return new Division(known, this).claim(attempt) != Division.Claim.FOREIGN;
+  }
+
+  /** Returns true if this shard may yet leave an attempt to another, and so should run it last. */
+  public boolean mayBeForeign(Attempt attempt) {
+    return new Division(known, this).claim(attempt) == Division.Claim.UNLESS_COMMON;
+  }
+
+  /** Returns true unless an attempt has to wait for its first pass, in this shard. */
+  public boolean isDue(Attempt attempt) {
+    return known.isDue(attempt) || attempt(attempt.follows()).filter(it -> !isOwn(it)).isPresent();
   }
 
   @Override

@@ -70,6 +70,11 @@ public final class Fingerprint {
     return lastChange.filter(it -> it.time().toEpochMilli() > workedMillis).map(Change::path);
   }
 
+  /** Returns true if it holds on another machine, which needs the contents of all inputs. */
+  public boolean isPortable() {
+    return plain(_ -> false).contents().isPresent();
+  }
+
   InputList list() {
     return list;
   }

@@ -103,7 +103,8 @@ final class FirstFormat {
         Map.of(),
         Optional.empty(),
         List.of(),
-        Saved.START.observations());
+        Saved.START.observations(),
+        0);
   }
 
   private Baseline.Saved baseline(JsonObject rest) throws JsonException {

@@ -1,21 +1,18 @@
 package io.mq.ctl.search.store;
 
 import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Loop;
 import io.mq.ctl.search.loop.Observations;
+import io.mq.ctl.search.loop.Replay;
 import io.mq.ctl.search.loop.Saved;
-import io.mq.ctl.search.model.Layout;
-import io.mq.ctl.search.model.Options;
-import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Shard;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.ctl.support.Excerpt;
 import io.mq.ctl.support.LocalFiles;
-import io.mq.shared.files.AtomicFile;
-import io.mq.shared.json.Json;
-import io.mq.shared.json.JsonObject;
+import io.mq.shared.json.JsonException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -30,7 +27,6 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,16 +38,23 @@ import java.util.stream.Stream;
  * search.json     the verdict and the cells
  * report.html     the same as a page
  * points.tsv      each point, and what was tried there
- * progress.json   what a later call needs to continue
+ * trials.jsonl    each trial, and all else that has happened
+ * progress.json   for which inputs that holds, and whether the search is closed
  * inputs.json     what a later call needs to say what has changed
  * failed-starts.log     what the nodes of a cluster said when it did not start
  * before-change-N/      those two and search.json, as they were before a change
+ * trials-N.jsonl        the trials after a change
  * TIME-db-kill-seed1/   the run of each trial
  * </pre>
  */
 public final class SearchFolder implements Closeable {
 
   static final String STATE = "progress.json";
+
+  static final String TRIALS = "trials.jsonl";
+
+  /** Shards on different machines must get equal digests of equal inputs. */
+  private static final String SALT_OF_SHARDS = "shards";
 
   private static final String REOPENED =
       ", since only the accepted findings have changed; --fresh starts a new one.";
@@ -65,17 +68,6 @@ public final class SearchFolder implements Closeable {
 
   private static final int MAX_PROBLEM_CHARS = 400;
 
-  /** The form of today's state. {@link OldSearch} converts the lower ones. */
-  private static final int FORMAT = 5;
-
-  /**
-   * The contents of {@link #STATE}.
-   *
-   * @param salt of the inputs
-   * @param end present once the search is closed
-   */
-  public record State(int format, Inputs inputs, String salt, Optional<End> end, Saved search) {}
-
   /**
    * How a search has ended. Its saved form does not tell, because it depends on what was accepted.
    *
@@ -84,14 +76,28 @@ public final class SearchFolder implements Closeable {
    */
   public record End(String accepted, boolean hasOpenFindings) {}
 
-  /** What says whether a search can be continued. */
-  private record Head(Path path, Inputs inputs, Optional<String> salt, Optional<End> end) {}
+  /**
+   * A head, and the folder in which it lies: that of its search, or a copy from before a change.
+   */
+  private record Found(Path path, SearchHead head) {}
 
+  /** What becomes of an earlier search of the same command. */
+  private sealed interface Sequel {
+
+    /** This call works in its folder. Without a log, it begins one that inherits. */
+    record Continued(Optional<String> log, Saved saved) implements Sequel {}
+
+    /** This call begins a new search, which inherits. */
+    record Replaced(Saved start) implements Sequel {}
+  }
+
+  private final Path path;
   private final FileChannel lock;
-  private final Head head;
+  private final SearchHead head;
   private final Saved saved;
 
-  private SearchFolder(Head head, FileChannel lock, Saved saved) {
+  private SearchFolder(Path path, FileChannel lock, SearchHead head, Saved saved) {
+    this.path = path;
     this.lock = lock;
     this.head = head;
     this.saved = saved;
@@ -103,124 +109,200 @@ public final class SearchFolder implements Closeable {
    * @param accepted see {@link TrialKeys#digest}
    */
   public record Call(
-      Fingerprint fingerprint,
-      Layout layout,
-      Options options,
-      String accepted,
-      BiPredicate<Site, Outcome> accepts) {
+      Fingerprint fingerprint, Entry.Call entry, String accepted, Replay.Acceptance acceptance) {
 
-    private Inputs inputs(Head like) {
-      return like.salt()
+    private Shard shard() {
+      return entry.options().shard();
+    }
+
+    private Inputs inputs(Found like) {
+      return like.head()
+          .salt()
           .map(fingerprint::salted)
           .orElseGet(() -> OldSearch.inputs(fingerprint, like.path()));
     }
 
-    private boolean hasInputsOf(Head other) {
-      return inputs(other).matches(other.inputs(), fingerprint.changeSince(other.path()).isEmpty());
+    private boolean hasInputsOf(Found other) {
+      return inputs(other)
+          .matches(other.head().inputs(), fingerprint.changeSince(other.path()).isEmpty());
     }
 
     /** That includes the folder and the variables. */
-    private boolean hasCommandOf(Head other) {
-      return inputs(other).command().equals(other.inputs().command());
+    private boolean hasCommandOf(Found other) {
+      return inputs(other).command().equals(other.head().inputs().command());
     }
 
-    private boolean hasOptionsOf(Head other) {
+    private boolean hasOptionsOf(Found other) {
       return hasCommandOf(other)
           || InputList.read(other.path()).filter(fingerprint.list()::hasOptionsOf).isPresent();
     }
 
-    private String changeSince(Head other) {
+    private String changeSince(Found other) {
       return fingerprint.describeChange(other.path(), hasCommandOf(other));
     }
 
-    private Head head(Path path, String salt) {
-      return new Head(path, fingerprint.salted(salt), Optional.of(salt), Optional.empty());
-    }
-
     /** A team that has just accepted a finding need not wait for the whole search again. */
-    private boolean continues(Head head, Saved saved) {
+    private boolean continues(SearchHead head, Saved saved) {
       return head.end()
           .map(end -> end.hasOpenFindings() && !end.accepted().equals(accepted))
           .orElseGet(() ->
-              !new Loop(layout, options, new Lanes.Capacity(1, true), saved).progress().isClosed());
+              !new Loop(entry.layout(), entry.options(), new Lanes.Capacity(1, true), saved)
+                  .progress()
+                  .isClosed());
+    }
+
+    private Saved afterChange(Saved old) {
+      return old.afterChange(entry.layout(), entry.options(), acceptance.of(entry));
+    }
+
+    private Saved afterEnd(Saved old) {
+      return old.afterEnd(entry.layout(), entry.options(), acceptance.of(entry));
     }
   }
 
-  /** Opens the latest search of the same command if it is unfinished, or else a new one. */
+  /**
+   * Opens the latest search of the same command if it is unfinished, or else a new one, and notes
+   * the call there.
+   */
   public static SearchFolder open(Path runs, boolean isFresh, Call call, Consumer<String> log)
       throws IOException {
     Files.createDirectories(runs);
-    List<Head> searches = searches(runs);
-    String salt = salt(searches);
-    List<Head> candidates = isFresh ? List.of() : searches;
-    List<Head> own =
+    List<Found> searches = searches(runs);
+    String salt = call.shard().isWhole() ? salt(searches) : SALT_OF_SHARDS;
+    List<Found> candidates =
+        searches.stream().filter(it -> !isFresh && it.head().shard().equals(call.shard())).toList();
+    List<Found> own =
         Stream.concat(
                 candidates.stream().filter(it -> call.hasCommandOf(it) || call.hasInputsOf(it)),
                 candidates.stream().filter(call::hasOptionsOf))
             .distinct()
             .toList();
-    for (Head earlier : own) {
+    for (Found earlier : own) {
       Optional<FileChannel> lock = lock(earlier.path());
       if (lock.isEmpty()) {
         log.accept(refusal(earlier, "another process works on it"));
         continue;
       }
-      Optional<Saved> saved = resume(earlier, call, log);
-      if (saved.isEmpty()) {
-        lock.get().close();
-        break;
+      switch (sequel(earlier, call, log)) {
+        case Sequel.Continued continued -> {
+          new RunFolder(earlier.path()).linkAsLatest();
+          SearchFolder folder = begin(earlier.path(), lock.get(), call, salt, continued);
+          folder.head.write(folder.path);
+          return folder;
+        }
+        case Sequel.Replaced(Saved start) -> {
+          lock.get().close();
+          return create(runs, call, salt, start);
+        }
       }
-      new RunFolder(earlier.path()).linkAsLatest();
-      SearchFolder folder =
-          new SearchFolder(call.head(earlier.path(), salt), lock.get(), saved.get());
-      folder.save(saved.get());
-      call.fingerprint().list().write(earlier.path());
-      return folder;
     }
     candidates.stream()
         .limit(1)
-        .filter(it -> own.isEmpty() && it.end().isEmpty())
+        .filter(it -> own.isEmpty() && it.head().end().isEmpty())
         .forEach(it -> log.accept(refusal(it, call.changeSince(it))));
-    LocalDateTime now = LocalDateTime.now(ZoneId.systemDefault());
-    Path path = RunFolder.create(runs, "search", 1, now).path();
-    call.fingerprint().list().write(path);
-    return new SearchFolder(call.head(path, salt), lock(path).orElseThrow(), Saved.START);
+    return create(runs, call, salt, Saved.START);
   }
 
-  /** Returns the state with which a search continues; empty if it does not. */
-  private static Optional<Saved> resume(Head latest, Call call, Consumer<String> log)
+  private static SearchFolder create(Path runs, Call call, String salt, Saved start)
       throws IOException {
+    Shard shard = call.shard();
+    String name =
+        shard.isWhole()
+            ? "search-seed1"
+            : "search-shard%dof%d".formatted(shard.number(), shard.count());
+    Path path = createFolder(runs, name);
+    return begin(
+        path, lock(path).orElseThrow(), call, salt, new Sequel.Continued(Optional.empty(), start));
+  }
+
+  private static Path createFolder(Path runs, String name) throws IOException {
+    return RunFolder.create(runs, name, LocalDateTime.now(ZoneId.systemDefault())).path();
+  }
+
+  /** Notes the call. A new search gets its head, and so counts, only when a job has ended. */
+  private static SearchFolder begin(
+      Path path, FileChannel lock, Call call, String salt, Sequel.Continued from)
+      throws IOException {
+    String trials = from.log().isPresent() ? from.log().get() : createLog(path);
+    SearchHead head = SearchHead.of(call.fingerprint().salted(salt), salt, trials, call.shard());
+    SearchFolder folder = new SearchFolder(path, lock, head, from.saved());
+    head.log(path).repair();
+    boolean inherits = from.log().isEmpty() && !from.saved().equals(Saved.START);
+    head.log(path)
+        .append(
+            inherits
+                ? List.of(new Entry.Inherited(from.saved()), call.entry())
+                : List.of(call.entry()));
+    call.fingerprint().list().write(path);
+    return folder;
+  }
+
+  /** Creates the folder of a whole search, which has no entries yet. */
+  static SearchFolder ofShards(Path runs, Inputs inputs, String salt) throws IOException {
+    Path path = createFolder(runs, "search-merged");
+    SearchHead head =
+        new SearchHead(
+            SearchHead.FORMAT,
+            inputs,
+            Optional.of(salt),
+            Optional.empty(),
+            createLog(path),
+            Shard.WHOLE,
+            true);
+    return new SearchFolder(path, lock(path).orElseThrow(), head, Saved.START);
+  }
+
+  /** Returns the name of a new log. The earlier ones stay, in case their inputs come back. */
+  private static String createLog(Path search) throws IOException {
+    String name = TRIALS;
+    for (int n = 2; Files.exists(search.resolve(name), LinkOption.NOFOLLOW_LINKS); n++) {
+      name = "trials-" + n + ".jsonl";
+    }
+    LocalFiles.createPrivately(search.resolve(name));
+    return name;
+  }
+
+  private static Sequel sequel(Found latest, Call call, Consumer<String> log) throws IOException {
     int changes = 0;
     while (Files.exists(latest.path().resolve(BEFORE_CHANGE + (changes + 1)))) {
       changes++;
     }
     // Two jobs that differ in a variable take turns, and must not undo each other's work.
-    Optional<Head> same =
+    Optional<Found> same =
         Stream.concat(
                 Stream.of(latest),
                 IntStream.iterate(changes, n -> n > 0, n -> n - 1)
                     .limit(MAX_UNDONE)
                     .boxed()
-                    .flatMap(n -> head(latest.path().resolve(BEFORE_CHANGE + n)).stream()))
+                    .flatMap(n -> find(latest.path().resolve(BEFORE_CHANGE + n)).stream()))
             .filter(call::hasInputsOf)
             .findFirst();
-    Optional<Saved> saved = saved(same.orElse(latest), call.layout());
-    if (saved.isEmpty()) {
-      log.accept(refusal(latest, "its " + STATE + " is damaged, or of a later release"));
-      return saved;
+    Saved saved;
+    try {
+      saved = conclusions(same.orElse(latest), latest.path(), call);
+    } catch (IOException e) {
+      log.accept(refusal(latest, e.getMessage())); // It stays as it is.
+      return new Sequel.Replaced(Saved.START);
     }
     // One night on which the tests fail without faults must not cost the order of many nights.
-    boolean wasBlocked =
-        saved.get().calm().obstacle().isPresent() && saved.get().outdated().isPresent();
-    if (same.isPresent()
-        ? !call.continues(same.get(), saved.get())
-        : latest.end().isPresent() && !wasBlocked) {
-      return Optional.empty();
+    boolean wasBlocked = saved.calm().obstacle().isPresent() && saved.outdated().isPresent();
+    boolean isClosed =
+        same.isPresent()
+            ? !call.continues(same.get().head(), saved)
+            : latest.head().end().isPresent() && !wasBlocked;
+    if (isClosed) {
+      Saved start = call.afterEnd(saved);
+      if (!start.equals(Saved.START)) {
+        log.accept(
+            "The trials that failed in %s run first; --fresh forgets them."
+                .formatted(latest.path()));
+      }
+      return new Sequel.Replaced(start);
     }
     log.accept(
         "Continuing the search in "
             + latest.path()
-            + same.map(it -> it.end().map(_ -> REOPENED).orElse("."))
+            + same.map(it -> it.head().end().map(_ -> REOPENED).orElse("."))
                 .orElseGet(() ->
                     (", but %s. Its results no longer count: it tries what has failed, then"
                             + " what it has never tried, and then the oldest.")
@@ -234,59 +316,50 @@ public final class SearchFolder implements Closeable {
         }
       }
     }
-    return same.isPresent()
-        ? saved
-        : saved.map(it -> it.afterChange(call.layout(), call.options(), call.accepts()));
+    return new Sequel.Continued(
+        same.map(Found::head).filter(it -> !it.isOld()).map(SearchHead::trials),
+        same.isPresent() ? saved : call.afterChange(saved));
   }
 
-  private static String refusal(Head earlier, String why) {
+  private static String refusal(Found earlier, String why) {
     return "The search in %s is not continued: %s.".formatted(earlier.path(), why);
   }
 
   /** With one salt for the folder, the slow hash is computed once. */
-  private static String salt(List<Head> searches) {
+  private static String salt(List<Found> searches) {
     return searches.stream()
-        .flatMap(each -> each.salt().stream())
+        .flatMap(each -> each.head().salt().stream())
+        .filter(salt -> !salt.equals(SALT_OF_SHARDS))
         .findFirst()
         .orElseGet(() -> UUID.randomUUID().toString());
   }
 
-  private static Optional<Saved> saved(Head head, Layout layout) {
-    try {
-      String text = Files.readString(head.path().resolve(STATE));
-      JsonObject json = Json.parse(text);
-      if (json.number("format", 1) < FORMAT) {
-        return Optional.of(OldSearch.read(text, head.path(), layout));
+  /** The one entrance for the searches of all releases. */
+  private static Saved conclusions(Found found, Path search, Call call) throws IOException {
+    if (found.head().isOld()) {
+      try {
+        String text = Files.readString(found.path().resolve(STATE));
+        return OldSearch.read(text, found.path(), call.entry().layout());
+      } catch (JsonException e) {
+        throw new IOException("its " + STATE + " is damaged", e);
       }
-      return json.number("format") == FORMAT
-          ? Optional.of(json.as(State.class).search())
-          : Optional.empty();
-    } catch (IOException e) {
-      return Optional.empty(); // It is damaged, and stays as it is.
     }
+    Replay replay = new Replay(call.acceptance());
+    found.head().log(search).read("", replay::add);
+    return replay.saved();
   }
 
   /** Returns the earlier searches, the latest first. */
-  private static List<Head> searches(Path runs) throws IOException {
+  private static List<Found> searches(Path runs) throws IOException {
     return LocalFiles.entries(runs).reversed().stream()
         .filter(each -> Files.isDirectory(each, LinkOption.NOFOLLOW_LINKS))
         .filter(each -> Files.isRegularFile(each.resolve(STATE)))
-        .flatMap(each -> head(each).stream())
+        .flatMap(each -> find(each).stream())
         .toList();
   }
 
-  private static Optional<Head> head(Path folder) {
-    try {
-      JsonObject json = Json.parse(Files.readString(folder.resolve(STATE)));
-      return Optional.of(
-          new Head(
-              folder,
-              json.object("inputs").as(Inputs.class),
-              Optional.ofNullable(json.text("salt", null)),
-              json.optional("end", End.class)));
-    } catch (IOException e) {
-      return Optional.empty(); // It is damaged or from a later release, and stays as it is.
-    }
+  private static Optional<Found> find(Path folder) {
+    return SearchHead.read(folder).map(head -> new Found(folder, head));
   }
 
   private static Optional<FileChannel> lock(Path folder) throws IOException {
@@ -308,7 +381,7 @@ public final class SearchFolder implements Closeable {
   }
 
   public Path path() {
-    return head.path();
+    return path;
   }
 
   /** Returns what was known when the folder was opened. */
@@ -316,16 +389,15 @@ public final class SearchFolder implements Closeable {
     return saved;
   }
 
-  public void save(Saved search) throws IOException {
-    save(search, Optional.empty());
+  /** Saves new entries. The time of the head then says when the search has last worked. */
+  public void append(List<Entry> entries) throws IOException {
+    head.log(path).append(entries);
+    head.write(path);
   }
 
-  public void save(Saved search, Optional<End> end) throws IOException {
-    State state = new State(FORMAT, head.inputs(), head.salt().orElseThrow(), end, search);
-    try (AtomicFile file = AtomicFile.replacing(path().resolve(STATE))) {
-      Files.writeString(file.draft(), Json.write(Json.fields(state)));
-      file.commitWithoutSync();
-    }
+  /** Notes that nothing is left to do. */
+  public void end(End end) throws IOException {
+    head.ended(Optional.of(end)).write(path);
   }
 
   /** Saves the error of a cluster that has failed, because its logs are removed with it. */

@@ -31,6 +31,7 @@ final class OutcomeText {
     return switch (outcome.remark().get().why()) {
       case UNTRIED -> "not tried";
       case STOPPED -> "stopped";
+      case OTHER_SHARD -> "other shard";
       case JOB_ENDED -> "done";
       case NO_HTTP -> "does not apply";
       case NO_DATA -> "no data";
@@ -59,6 +60,7 @@ final class OutcomeText {
     return switch (remark.why()) {
       case UNTRIED -> "It has not been tried.";
       case STOPPED -> "Its trial was stopped before its end.";
+      case OTHER_SHARD -> "Another shard tries it.";
       case JOB_ENDED -> subject + " is a job that has ended.";
       case NO_HTTP -> "No service has sent " + subject + " a request in plain HTTP/1.";
       case NO_DATA -> subject + " has written nothing to its volumes.";

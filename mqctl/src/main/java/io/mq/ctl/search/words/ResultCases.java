@@ -30,7 +30,7 @@ record ResultCases(SearchResult summary) {
     }
     summary
         .coverage
-        .filter(_ -> !skipsRest)
+        .filter(_ -> !skipsRest && summary.shard.isWhole())
         .map(it -> it.isComplete() ? Verdicts.ok(it.sentence()) : Verdicts.untested(it.sentence()))
         .ifPresent(it -> cases.add(Case.of("points", it, Duration.ZERO)));
     int open = 0;

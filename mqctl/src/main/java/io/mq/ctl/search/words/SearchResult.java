@@ -4,12 +4,14 @@ import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.words.report.JunitFile.Case;
+import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Shard;
 import io.mq.ctl.search.store.SearchFolder;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.ctl.support.finding.AcceptReview;
@@ -41,6 +43,10 @@ public final class SearchResult {
             + " continues"),
     INTERRUPTED("The search was interrupted; the same command continues"),
     CLUSTER_FAILED("A cluster failed; the same command continues"),
+    /** It has only read the trials of shards. */
+    CHECKED(
+        "Some trials have run in no shard; the same search without --shard runs them, with --runs"
+            + " set to the folder that holds the shards"),
     /** The saved violation would stop an unchanged command again at once. */
     FAILED_FAST(
         "The search has stopped at its first violation; the same command continues after a fix, or"
@@ -62,6 +68,10 @@ public final class SearchResult {
 
   final Optional<Pace> pace;
   final Stop stop;
+  final Shard shard;
+
+  /** The shards that a check lacks. */
+  final List<Shard> missing;
 
   /** The limit for coming back; a template has none. */
   final Optional<String> backWithin;
@@ -100,9 +110,13 @@ public final class SearchResult {
   final List<Finding> accepted;
 
   public SearchResult(
-      Path folder, Progress progress, TrialKeys keys, Optional<String> backWithin, Stop stop) {
+      Path folder, Progress progress, TrialKeys keys, Stop stop, List<Shard> missing) {
     this.folder = folder;
-    this.backWithin = backWithin;
+    this.missing = missing;
+    shard = progress.shard();
+    long backWithinMillis = progress.known().options.backWithinMillis();
+    backWithin =
+        backWithinMillis == 0 ? Optional.empty() : Optional.of(Durations.format(backWithinMillis));
     this.stop = stop;
     isFinished = progress.isFinished();
     hasObstacle = progress.obstacle().isPresent();
@@ -175,11 +189,14 @@ public final class SearchResult {
   /** Returns what was covered beyond the table, and what was not. */
   List<String> scope(boolean isVerbose) {
     List<String> lines = new ArrayList<>();
-    if (verdict().status() != Status.OK) { // The sentence of an OK has these already.
+    if (verdict().status() != Status.OK
+        && shard.isWhole()) { // The sentence of an OK has these already.
       storms.sentence().ifPresent(lines::add);
       coverage.filter(Coverage::hasTried).map(Coverage::sentence).ifPresent(lines::add);
     }
-    untried.sentence(isVerbose).ifPresent(lines::add);
+    if (shard.isWhole()) {
+      untried.sentence(isVerbose).ifPresent(lines::add);
+    }
     lines.addAll(remarks);
     lines.addAll(failures.lines(isVerbose));
     raft.map(RaftText::coverage).ifPresent(lines::addAll);

@@ -5,6 +5,7 @@ import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Site;
+import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
@@ -17,6 +18,7 @@ import io.mq.ctl.support.finding.FindingKey;
 import io.mq.shared.text.Suggestions;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -56,6 +58,13 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
                 + "\".");
       }
     }
+  }
+
+  /** Returns a test of what the team had accepted during a call. */
+  public static BiPredicate<Site, Outcome> accepting(Entry.Call call) {
+    AcceptedFindings file =
+        new AcceptedFindings(AcceptedFindings.DEFAULT_FILE, "search", call.accepted());
+    return new TrialKeys(file, call.layout())::accepts;
   }
 
   /** Returns a text that changes with the findings that the entries name. */
@@ -109,6 +118,7 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
             .collect(Collectors.toSet());
     boolean isWhole =
         progress.isFinished()
+            && progress.shard().isWhole()
             && progress.obstacle().isEmpty()
             && progress.known().options.selection().equals(new Selection(List.of(), List.of()));
     boolean hasSeenAllPoints =

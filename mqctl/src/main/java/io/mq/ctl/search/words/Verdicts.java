@@ -6,6 +6,7 @@ import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Shard;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.FindingKey;
 import io.mq.ctl.support.finding.Status;
@@ -25,6 +26,14 @@ record Verdicts(SearchResult summary, Progress progress) {
   List<Finding> entries() {
     List<Finding> entries = new ArrayList<>();
     progress.obstacle().map(summary.triage::of).ifPresent(entries::add);
+    if (!summary.missing.isEmpty()) {
+      List<String> shards = summary.missing.stream().map(Shard::toString).toList();
+      entries.add(
+          Finding.of(
+              "MISSING_SHARD",
+              Status.UNDECIDED,
+              "These shards are missing: " + Words.some(shards) + ". Name the folder of each."));
+    }
     if (!summary.isFinished) {
       List<String> left = summary.left.list();
       entries.add(
@@ -58,6 +67,12 @@ record Verdicts(SearchResult summary, Progress progress) {
     if (!entries.isEmpty()) {
       return List.copyOf(entries);
     }
+    if (!summary.shard.isWhole()) {
+      return List.of(
+          ok(
+              "Shard %s has found nothing in its share of the trials. Only mqctl chaos check on the folders of all shards gives the verdict of the search."
+                  .formatted(summary.shard)));
+    }
     Finding good = ofGoodTable();
     return List.of(
         good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
@@ -67,8 +82,7 @@ record Verdicts(SearchResult summary, Progress progress) {
 
   private static Optional<Finding> notRetried(List<String> places, String why, String advice) {
     String reason =
-        "These failed before the last change, and %s: %s.%s"
-            .formatted(why, Words.some(places), advice);
+        "These have failed before, and %s: %s.%s".formatted(why, Words.some(places), advice);
     return places.isEmpty()
         ? Optional.empty()
         : Optional.of(Finding.of("NOT_RETRIED", Status.UNDECIDED, reason));

@@ -11,12 +11,14 @@ import io.mq.ctl.search.Models;
 import io.mq.ctl.search.SimulatedSearch;
 import io.mq.ctl.search.Stories;
 import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.store.InputList.Source;
+import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
@@ -26,6 +28,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +67,11 @@ class SearchFolderIT {
     return SearchFolder.open(
         runs,
         false,
-        new SearchFolder.Call(inputs, model.layout(), options, accepted, (_, _) -> false),
+        new SearchFolder.Call(
+            inputs,
+            new Entry.Call(model.layout(), options, List.of()),
+            accepted,
+            TrialKeys::accepting),
         said::add);
   }
 
@@ -96,19 +103,24 @@ class SearchFolderIT {
             .call(HOURS);
     assertTrue(search.progress().isFinished());
     try (SearchFolder folder = open(Stories.soundShop(), options, INPUTS)) {
-      folder.save(search.saved());
+      folder.append(search.entries());
     }
 
     Saved next = saved(Stories.soundShop(), options, INPUTS);
 
     assertEquals(search.verdict(), search.from(next).call(HOURS).verdict());
-    assertTrue(search.verdict().startsWith("UNDECIDED These failed before"), search.verdict());
+    assertTrue(search.verdict().startsWith("UNDECIDED These have failed before"), search.verdict());
   }
 
   private static void assertHasNoResults(Saved saved) {
     assertEquals(
         List.of(Saved.START.calm(), List.of(), List.of()),
         List.of(saved.calm(), saved.tallies(), saved.findings()));
+  }
+
+  private static void assertHasOnlyFailures(Saved saved) {
+    assertHasNoResults(saved);
+    assertFalse(saved.outdated().orElseThrow().failed().isEmpty());
   }
 
   private static InputList list(String confirm, List<String> variables, Source... files) {
@@ -125,7 +137,7 @@ class SearchFolderIT {
             Stories.soundShop(),
             options("", ""),
             new Fingerprint(Map.of(), _ -> INPUTS, Optional.empty(), before))) {
-      folder.save(new SimulatedSearch(Stories.soundShop(), 1, options("", "")).call(1).saved());
+      folder.append(new SimulatedSearch(Stories.soundShop(), 1, options("", "")).call(1).entries());
     }
     Inputs inputs = new Inputs(command, "edited", Optional.of("edited"));
     Fingerprint changed = new Fingerprint(Map.of(), _ -> inputs, Optional.empty(), list);
@@ -172,7 +184,7 @@ class SearchFolderIT {
     Options options = options("", "");
     SimulatedSearch search = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS);
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      folder.save(search.saved());
+      folder.append(search.entries());
       assertEquals(Saved.START, saved(model, options, INPUTS), "another process works on it");
     }
 
@@ -184,9 +196,9 @@ class SearchFolderIT {
         saved(model, options, new Inputs("elsewhere", "touched", INPUTS.contents())));
     try (SearchFolder folder = open(model, options, INPUTS)) {
       assertEquals(search.saved(), folder.saved());
-      folder.save(search.call(HOURS).saved());
+      folder.append(search.call(HOURS).entries());
     }
-    assertEquals(Saved.START, saved(model, options, INPUTS));
+    assertHasOnlyFailures(saved(model, options, INPUTS));
   }
 
   @Test
@@ -197,7 +209,7 @@ class SearchFolderIT {
     Saved begun = new SimulatedSearch(model, 1, options).call(1).saved();
     Instant saved;
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      folder.save(begun);
+      folder.append(List.of(new Entry.Inherited(begun)));
       saved = Files.getLastModifiedTime(folder.path().resolve(SearchFolder.STATE)).toInstant();
     }
     Function<Instant, Fingerprint> writtenAt =
@@ -224,17 +236,19 @@ class SearchFolderIT {
     Options options = options("db:kill", "");
     Saved done = new SimulatedSearch(model, 1, options).call(HOURS).saved();
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      folder.save(done, Optional.of(new SearchFolder.End(accepted, true)));
+      folder.append(List.of(new Entry.Inherited(done)));
+      folder.end(new SearchFolder.End(accepted, true));
     }
-    assertEquals(Saved.START, saved(model, options, INPUTS));
+    assertHasOnlyFailures(saved(model, options, INPUTS));
 
     accepted = "one entry";
     try (SearchFolder folder = open(model, options, INPUTS)) {
       assertEquals(done, folder.saved());
-      folder.save(done, Optional.of(new SearchFolder.End(accepted, false)));
+      folder.append(List.of(new Entry.Inherited(done)));
+      folder.end(new SearchFolder.End(accepted, false));
     }
     accepted = "two entries";
-    assertEquals(Saved.START, saved(model, options, INPUTS));
+    assertHasOnlyFailures(saved(model, options, INPUTS));
   }
 
   /** Its digest of the command is the text itself, so that a test sees where that is saved. */
@@ -252,7 +266,7 @@ class SearchFolderIT {
     Options options = options("", "");
     Saved half = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS).saved();
     try (SearchFolder folder = open(model, options, with("canary-1", "canary-2"))) {
-      folder.save(half);
+      folder.append(List.of(new Entry.Inherited(half)));
       assertFalse(Files.readString(folder.path().resolve(SearchFolder.STATE)).contains("canary"));
     }
 
@@ -296,10 +310,31 @@ class SearchFolderIT {
     }
     try (SearchFolder folder = open(model, options, with("a \"canary\"", "1"))) {
       assertEquals(state.getParent(), folder.path());
-      folder.save(folder.saved());
     }
-    String saved = Files.readString(state);
+    String saved =
+        Files.readString(state) + Files.readString(state.resolveSibling(SearchFolder.TRIALS));
     assertTrue(saved.contains("\"mqctl chaos run") && !saved.contains("canary"), saved);
+  }
+
+  @Test
+  void a_kill_while_a_trial_is_saved_loses_only_that_trial() throws IOException {
+    Model model = Stories.soundShop();
+    Options options = options("", "");
+    SimulatedSearch search = new SimulatedSearch(model, 1, options).call(30_000);
+    Path log;
+    try (SearchFolder folder = open(model, options, INPUTS)) {
+      folder.append(search.entries());
+      log = folder.path().resolve(SearchFolder.TRIALS);
+    }
+    Files.writeString(log, "{\"type\":\"try\",\"numb", StandardOpenOption.APPEND);
+
+    assertEquals(search.saved().tallies(), saved(model, options, INPUTS).tallies());
+    assertEquals(search.saved().tallies(), saved(model, options, INPUTS).tallies(), "and again");
+
+    Files.writeString(log, "{\"type\":\"try\"}\n", StandardOpenOption.APPEND);
+    assertEquals(Saved.START, saved(model, options, INPUTS));
+    assertTrue(
+        said.getLast().matches(".*is not continued: line \\d+ of .* is damaged.*"), said.getLast());
   }
 
   @Test

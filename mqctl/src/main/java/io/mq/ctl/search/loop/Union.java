@@ -1,0 +1,134 @@
+package io.mq.ctl.search.loop;
+
+import io.mq.ctl.search.judge.Baseline;
+import io.mq.ctl.search.judge.Journal;
+import io.mq.ctl.search.judge.Ledger.State;
+import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.judge.Oddities;
+import io.mq.ctl.search.judge.ParallelSafety;
+import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.judge.Trust;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.Outdated;
+import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.plan.PointCatalog;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Joins the conclusions of two shards. It keeps each finding and each point of both, so the plan
+ * that follows is that of a search which has seen all that they have.
+ */
+final class Union {
+
+  /** Of two results of one attempt, a failure counts most, and then a fault that has struck. */
+  private static final Comparator<Tally> BY_WEIGHT =
+      Comparator.comparing((Tally it) -> it.state() == State.FAILED)
+          .thenComparing(it -> it.state().hasStruck())
+          .thenComparing(Tally::isDoubt)
+          .thenComparing(Tally::isFinal)
+          .thenComparingInt(Tally::runs);
+
+  private Union() {}
+
+  static Saved of(Saved one, Saved other) {
+    // Both have numbered their findings from 1.
+    int offset = one.lastNumber();
+    List<Suspicion> findings =
+        other.findings().stream().map(it -> it.numbered(it.id() + offset)).toList();
+    List<Journal.Entry> runs = other.journal().stream().map(it -> it.shifted(offset)).toList();
+    return new Saved(
+        calm(one.calm(), other.calm()),
+        other.company() == ParallelSafety.Answer.UNKNOWN
+                || one.company() == ParallelSafety.Answer.NO
+            ? one.company()
+            : other.company(),
+        catalog(one.catalog(), other.catalog()),
+        byKey(
+            both(one.tallies(), other.tallies()), Tally::attempt, BinaryOperator.maxBy(BY_WEIGHT)),
+        trust(one.trust(), other.trust()),
+        new Oddities.Saved(
+            both(one.oddities().seen(), other.oddities().seen()),
+            one.oddities().asked().plus(other.oddities().asked())),
+        both(one.findings(), findings),
+        Math.max(one.slowestMillis(), other.slowestMillis()),
+        both(one.spentMillis(), other.spentMillis(), Long::sum),
+        Stream.concat(one.outdated().stream(), other.outdated().stream()).reduce(Union::outdated),
+        both(one.journal(), runs),
+        one.observations().plus(other.observations()),
+        offset + other.lastNumber());
+  }
+
+  private static Baseline.Saved calm(Baseline.Saved one, Baseline.Saved other) {
+    // A shard whose load has never passed knows nothing about the nodes.
+    List<Baseline.Saved> passed =
+        Stream.of(one, other).filter(it -> it.pace().isPresent()).toList();
+    Baseline.Saved first = passed.isEmpty() ? other : passed.getFirst();
+    Baseline.Saved last = passed.isEmpty() ? other : passed.getLast();
+    return new Baseline.Saved(
+        // A slower suite gets fewer trials, so the slowest shard has left out the others.
+        passed.stream()
+            .flatMap(it -> it.pace().stream())
+            .max(Comparator.comparingLong(Pace::usualMillis)),
+        Math.max(one.nextMillis(), other.nextMillis()),
+        one.hasRoles() || other.hasRoles(),
+        both(one.ended(), other.ended()).stream().distinct().toList(),
+        first.empty().stream().filter(last.empty()::contains).toList(),
+        first.topology().plus(last.topology()),
+        one.passesOnce() || other.passesOnce(),
+        one.supervisorProblem().isEmpty() ? other.supervisorProblem() : one.supervisorProblem(),
+        one.obstacle().or(other::obstacle),
+        one.badRun().or(other::badRun));
+  }
+
+  private static PointCatalog.Saved catalog(PointCatalog.Saved one, PointCatalog.Saved other) {
+    // The origins are ordered by how easily a fault gets to their points.
+    BinaryOperator<KnownPoint> easier =
+        (a, b) -> a.origin().compareTo(b.origin()) <= 0 ? a.plus(b) : b.plus(a);
+    return new PointCatalog.Saved(
+        byKey(both(one.points(), other.points()), KnownPoint::key, easier),
+        both(one.folded(), other.folded(), (own, _) -> own),
+        one.isCutOff() || other.isCutOff());
+  }
+
+  private static Trust.Saved trust(Trust.Saved one, Trust.Saved other) {
+    return new Trust.Saved(
+        both(
+            one.cells(),
+            other.cells(),
+            BinaryOperator.maxBy(Comparator.comparingInt(Trust.Runs::count))),
+        both(one.flaky(), other.flaky()).stream().distinct().toList(),
+        one.toleratesDiskErrors() || other.toleratesDiskErrors());
+  }
+
+  /** An attempt that has failed has the lowest rank. */
+  private static Outdated outdated(Outdated one, Outdated other) {
+    return new Outdated(
+        both(one.ranks(), other.ranks(), Math::min),
+        both(one.places(), other.places(), (own, _) -> own));
+  }
+
+  private static <T> List<T> both(List<T> one, List<T> other) {
+    return Stream.concat(one.stream(), other.stream()).toList();
+  }
+
+  private static <T> Map<String, T> both(
+      Map<String, T> one, Map<String, T> other, BinaryOperator<T> merge) {
+    Map<String, T> all = new TreeMap<>(one);
+    other.forEach((key, value) -> all.merge(key, value, merge));
+    return all;
+  }
+
+  private static <T> List<T> byKey(
+      List<T> values, Function<T, String> key, BinaryOperator<T> merge) {
+    Map<String, T> all = new LinkedHashMap<>();
+    values.forEach(it -> all.merge(key.apply(it), it, merge));
+    return List.copyOf(all.values());
+  }
+}

@@ -1,0 +1,91 @@
+package io.mq.ctl.search.plan;
+
+import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Service;
+import io.mq.ctl.search.model.Shard;
+
+/**
+ * Divides the plan among shards, which never hear of each other.
+ *
+ * <p>Each shard makes the runs that discover points, so all know the same common points, and deal
+ * those out by their names. A shard cannot know whether another has seen a rare point, so it keeps
+ * that one for itself. No verdict depends on this guess: the check of all shards makes the plan
+ * again from all that they have seen, and is not OK if a trial of it has run nowhere.
+ */
+record Division(Knowledge known, Plan plan) {
+
+  /** A point that has come so often in one shard is taken to come in all. */
+  private static final int COMMON_COUNT = 3;
+
+  /** Whether a shard runs an attempt. */
+  enum Claim {
+    OWN,
+    /** It is the shard's own, unless its point turns out to be common. So it runs last. */
+    UNLESS_COMMON,
+    FOREIGN
+  }
+
+  Claim claim(Attempt attempt) {
+    Shard shard = known.options.shard();
+    boolean hasHistoryHere =
+        known.outdated.hasFailed(attempt) || known.ledger.tally(attempt.key()).isPresent();
+    if (shard.isWhole() || hasHistoryHere) {
+      return Claim.OWN;
+    }
+    if (attempt.isStorm()) {
+      Move.Storm storm = attempt.moves().getFirst().storm().orElseThrow();
+      return dealt(storm.situation().ordinal() + (int) storm.variant());
+    }
+    if (attempt.isCell()) {
+      return dealt(Outage.likeliestFirst().indexOf(attempt.outage()) + column(attempt));
+    }
+    if (attempt.point().isEmpty()) {
+      boolean discoversPoints = attempt.share() != Share.SEQUENCES;
+      return discoversPoints ? Claim.OWN : dealt(attempt.key());
+    }
+    return atPoint(attempt, plan.catalog.get(attempt.point()).orElseThrow());
+  }
+
+  private Claim atPoint(Attempt attempt, KnownPoint point) {
+    boolean followsOwnTrial =
+        attempt.share() == Share.LEADS || known.ledger.tally(attempt.follows()).isPresent();
+    if (followsOwnTrial || !isReachedByAll(point) || dealt(point.key()) == Claim.OWN) {
+      return Claim.OWN;
+    }
+    return point.count() < COMMON_COUNT ? Claim.UNLESS_COMMON : Claim.FOREIGN;
+  }
+
+  /** Returns true if each shard goes the way on which this one has found a point. */
+  private boolean isReachedByAll(KnownPoint point) {
+    return switch (point.origin()) {
+      case WORK, NEW_CLUSTER, FIRST_USE, RECOVERY -> true;
+      case LONG_OUTAGE -> point.occasion() == KnownPoint.Occasion.CATCHING_UP;
+      case FAULT_AT_POINT, TWO_FAULTS -> false;
+    };
+  }
+
+  /** Returns the position of a cell's service, or of the role that stands for equal replicas. */
+  private int column(Attempt cell) {
+    if (cell.nodes().size() > 1) {
+      return cell.mainMove().nodes().equals("leader") ? 0 : 1;
+    }
+    return known.layout.targets().stream()
+        .map(Service::node)
+        .toList()
+        .indexOf(cell.nodes().getFirst());
+  }
+
+  /** Similar names have similar hash codes, which the multiplication spreads out. */
+  private Claim dealt(String name) {
+    return dealt((name.hashCode() * 0x9E3779B9) >>> 16);
+  }
+
+  private Claim dealt(int position) {
+    return known.options.shard().takes(position) ? Claim.OWN : Claim.FOREIGN;
+  }
+}

@@ -1,0 +1,107 @@
+package io.mq.ctl.search;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.mq.ctl.search.loop.Entry;
+import io.mq.ctl.search.loop.Replay;
+import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Shard;
+import io.mq.ctl.search.words.TrialKeys;
+import io.mq.ctl.support.finding.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The laws of shards, each of which has its own luck: together they are never better than the worst
+ * of them, and OK only if their clusters have survived all that a whole search tries. With {@code
+ * -Dshard.seeds=N}, they are tried on more systems.
+ */
+class ShardLawsIT {
+
+  private static final Options OPTIONS = SimulatedSearch.options("", "");
+
+  static LongStream seeds() {
+    return LongStream.range(0, Long.getLong("shard.seeds", 10));
+  }
+
+  private static List<SimulatedSearch> shards(Model model, long seed, int count) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(number ->
+            new SimulatedSearch(model, 100 * seed + number, OPTIONS.in(new Shard(number, count)))
+                .call(Stories.HOURS))
+        .toList();
+  }
+
+  private static SimulatedSearch merged(Model model, List<SimulatedSearch> shards) {
+    Replay replay = new Replay(TrialKeys::accepting);
+    shards.forEach(it -> replay.add(new Entry.OfShard(it.entries())));
+    return new SimulatedSearch(model, 0, OPTIONS).from(replay.saved());
+  }
+
+  private static List<SimulatedSearch.Running> jobs(List<SimulatedSearch> searches) {
+    return searches.stream().flatMap(it -> it.jobs.stream()).toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void a_bug_is_found_by_some_shard_and_stays_a_violation(long seed) {
+    Model model = DrawnSystems.draw(seed, false);
+
+    List<SimulatedSearch> shards = shards(model, seed, 2 + (int) seed % 4);
+
+    assertTrue(shards.stream().anyMatch(it -> it.status() == Status.VIOLATION), model.name);
+    assertEquals(Status.VIOLATION, merged(model, shards).status(), model.name);
+    assertEquals(
+        shards.stream().mapToInt(it -> it.progress().findings().size()).sum(),
+        merged(model, shards).progress().findings().size());
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void a_sound_system_is_ok_with_all_shards_and_without_none(long seed) {
+    Model model = DrawnSystems.draw(seed, false).fixed();
+    model.flakiness = 0;
+    model.collisions = 0;
+
+    List<SimulatedSearch> shards = shards(model, seed, 2 + (int) seed % 4);
+
+    SimulatedSearch whole = merged(model, shards);
+    assertEquals(Status.OK, whole.status(), whole.verdict());
+    DrawnSystems.assertHasTriedAll(model, jobs(shards));
+    for (SimulatedSearch absent : shards) {
+      List<SimulatedSearch> others = shards.stream().filter(it -> !it.equals(absent)).toList();
+      assertNotEquals(Status.OK, merged(model, others).status(), model.name);
+    }
+  }
+
+  @Test
+  void a_point_that_only_one_shard_has_seen_is_tried_before_the_verdict_is_ok() {
+    for (int seer = 1; seer <= 3; seer++) {
+      Model usual = Stories.soundShop();
+      Model lucky = Stories.soundShop().at("n1", 500, "reply REFUND on 5432 to web");
+      List<SimulatedSearch> shards = new ArrayList<>(shards(usual, 1, 3));
+      shards.set(seer - 1, shards(lucky, 1, 3).get(seer - 1));
+
+      SimulatedSearch whole = merged(lucky, shards);
+      boolean wasTried = struck(jobs(shards), "REFUND");
+
+      assertEquals(wasTried, whole.status() == Status.OK, whole.verdict());
+      assertEquals(Status.OK, whole.call(Stories.HOURS).status(), whole.verdict());
+      assertEquals(!wasTried, struck(whole.jobs, "REFUND"), "the whole search does the rest");
+    }
+  }
+
+  private static boolean struck(List<SimulatedSearch.Running> jobs, String point) {
+    return jobs.stream()
+        .flatMap(it -> it.result().stream())
+        .flatMap(it -> it.faults().begun().stream())
+        .anyMatch(it -> it.point().contains(point));
+  }
+}
