@@ -105,7 +105,10 @@ public final class NewCluster {
     for (ClusterFile.Node node : file.nodes()) {
       NodeId id = new NodeId(nodes.size() + 1);
       boolean isInside = isSandboxed(file);
-      Optional<Integer> port = node.port().or(() -> file.description().find(Fields.PORT));
+      Optional<Integer> port =
+          node.port()
+              .or(() -> file.program().flatMap(it -> it.extras(id).port()))
+              .or(() -> file.description().find(Fields.PORT));
       nodes.add(
           new NodeRecord(
               id,

@@ -181,6 +181,15 @@ public final class ClusterFileReader {
           "%spublish or per_node names %s, but the last node is n%d"
               .formatted(root.place(), unknown.get(), file.nodes().size()));
     }
+    for (Map.Entry<NodeId, NodeExtras> each : description.get(Fields.PER_NODE).entrySet()) {
+      Optional<Integer> listed = file.nodes().get(each.getKey().number() - 1).port();
+      Optional<Integer> own = each.getValue().port();
+      if (listed.isPresent() && own.isPresent() && !listed.equals(own)) {
+        throw new ConfigException(
+            "%s%s has the port %d in nodes, and %d in per_node; remove one of them"
+                .formatted(root.place(), each.getKey(), listed.get(), own.get()));
+      }
+    }
   }
 
   private List<Node> nodes(ConfigValue root) throws ConfigException {

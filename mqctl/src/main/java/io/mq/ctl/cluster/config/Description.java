@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +49,10 @@ public final class Description {
 
   private static Description read(ConfigValue root, boolean isSaved) throws ConfigException {
     boolean hasCommand = root.field(Fields.COMMAND.name()).isPresent();
-    boolean isReady = root.field(Fields.READY.name()).isPresent();
+    boolean hasOwnProbes =
+        Fields.PER_NODE.read(root).orElseThrow().values().stream()
+            .anyMatch(it -> !it.ready().isEmpty());
+    boolean isReady = hasOwnProbes || root.field(Fields.READY.name()).isPresent();
     boolean isSystem = isReady || root.field(Fields.CLIENT.name()).isPresent();
     boolean isSandboxed = Fields.SANDBOX.read(root).orElseThrow();
     Description read = DEFAULT;
@@ -76,6 +80,15 @@ public final class Description {
       } else if (!isSaved) {
         throw new ConfigException(found.get().place() + misfit);
       }
+    }
+    if (hasOwnProbes && read.find(Fields.READY).isEmpty()) {
+      if (read.find(Fields.CLIENT).isPresent()) {
+        throw new ConfigException(
+            root.place()
+                + "per_node has ready, so the client is asked about no node; add the field ready"
+                + " for the other nodes");
+      }
+      return read.with(Fields.READY, List.of("{port}"));
     }
     return read;
   }

@@ -73,6 +73,12 @@ public record OtherProgram(Description description) {
     return description.get(Fields.PER_NODE).getOrDefault(node, NodeExtras.NONE);
   }
 
+  /** Returns the probe that tells whether a node is up; empty if its client or its API does. */
+  public Optional<List<String>> ready(NodeId node) {
+    List<String> own = extras(node).ready();
+    return own.isEmpty() ? description.find(Fields.READY) : Optional.of(own);
+  }
+
   /** Returns the names of a host in a sandbox, its host name first. */
   public List<String> names(NodeId host) {
     return Stream.concat(extras(host).names().stream(), Stream.of(host.toString()))

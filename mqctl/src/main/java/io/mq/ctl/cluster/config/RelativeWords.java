@@ -105,8 +105,8 @@ final class RelativeWords {
       result = result.withOptional(field, original.find(field).map(words -> resolve(field, words)));
     }
     Map<NodeId, NodeExtras> nodes = new TreeMap<>(original.get(Fields.PER_NODE));
-    nodes.replaceAll(
-        (_, node) -> new NodeExtras(node.names(), resolve(Fields.COMMAND, node.command())));
+    nodes.replaceAll((_, node) ->
+        node.with(resolve(Fields.COMMAND, node.command()), resolve(Fields.READY, node.ready())));
     result =
         result
             .with(Fields.PER_NODE, Collections.unmodifiableMap(nodes))

@@ -156,6 +156,7 @@ final class SandboxFiles {
     List<String> texts = new ArrayList<>(program.texts());
     texts.addAll(program.env().values());
     texts.addAll(program.description().find(Fields.READY).orElse(List.of()));
+    program.description().get(Fields.PER_NODE).values().forEach(it -> texts.addAll(it.ready()));
     texts.addAll(program.description().get(Fields.LEADER));
     program
         .description()

@@ -137,7 +137,9 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
 
   private Optional<NodeProbes> probes(NodeRecord node) {
     Optional<Container> container = Containers.of(state, node.id());
-    if (container.isPresent() && !container.get().usesReady()) {
+    OtherProgram program = state.program().orElseThrow().program();
+    boolean hasOwnProbe = !program.extras(node.id()).ready().isEmpty();
+    if (container.isPresent() && !container.get().usesReady() && !hasOwnProbe) {
       List<String> leader =
           container.get().isSpared()
               ? List.of("false")
@@ -146,9 +148,8 @@ public record SidecarProcess(ClusterFolder folder, ClusterState state) {
           new NodeProbes(
               node.host(), new Containers(folder, state).readyProbe(node.id()), leader, 0));
     }
-    return state
-        .description()
-        .find(Fields.READY)
+    return program
+        .ready(node.id())
         .map(ready ->
             new NodeProbes(
                 node.host(),

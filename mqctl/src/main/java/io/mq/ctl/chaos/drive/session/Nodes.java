@@ -56,6 +56,8 @@ record Nodes(Cluster cluster) {
     Description description = file.description();
     boolean hasPort =
         description.find(Fields.PORT).isPresent()
+            || description.get(Fields.PER_NODE).values().stream()
+                .anyMatch(it -> it.port().isPresent())
             || file.nodes().stream().anyMatch(node -> node.port().isPresent())
             || file.program().stream()
                 .flatMap(program -> program.texts().stream())
