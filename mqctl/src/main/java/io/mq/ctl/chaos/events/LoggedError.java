@@ -69,12 +69,18 @@ public record LoggedError(long nanos, String node, List<String> lines) {
           "Exception in thread .*|.*Task exception was never retrieved|thread '.*'.* panicked at"
               + " .*");
 
+  /** A line of an access log, in the common format or in that of morgan, with a good status. */
+  private static final Pattern SERVED =
+      Pattern.compile("(?:\"[A-Z]{3,7} \\S+ HTTP/[\\d.]+\"|^[A-Z]{3,7} /\\S*) [123]\\d\\d(?: |$)");
+
   private static final Pattern TIME =
       Pattern.compile("^\\[?\\d{4}[-/]\\d\\d[-/]\\d\\d[T ][\\d:.,]+(Z|[-+][\\d:]+| UTC)?]? +");
   private static final int MAX_CHARS = 1_000;
 
   /** Returns the errors among the lines of one node. */
-  public static List<LoggedError> all(List<TimedLine> log) {
+  public static List<LoggedError> all(List<TimedLine> whole) {
+    // Other threads serve requests while one prints its trace, so their lines fall into it.
+    List<TimedLine> log = whole.stream().filter(it -> !reportsSuccess(it.text())).toList();
     List<LoggedError> errors = new ArrayList<>();
     for (int next = 0; next < log.size(); ) {
       TimedLine head = log.get(next++);
@@ -97,6 +103,12 @@ public record LoggedError(long nanos, String node, List<String> lines) {
       }
     }
     return errors;
+  }
+
+  private static boolean reportsSuccess(String line) {
+    return SERVED.matcher(line).find()
+        && !THROWN.matcher(line).matches()
+        && level(line).filter(ERROR_LEVELS::contains).isEmpty();
   }
 
   private static boolean continues(List<String> lines, TimedLine head, TimedLine next) {

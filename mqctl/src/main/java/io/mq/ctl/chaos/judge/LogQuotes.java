@@ -1,30 +1,90 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.FaultSpan;
+import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.LoggedError;
 import io.mq.ctl.chaos.events.TimedLine;
 import io.mq.ctl.chaos.judge.Story.Event;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Chooses the few lines of the logs that a story quotes. All others are in its merged log. */
+/** Chooses the errors of the logs that a story quotes. All other lines are in its merged log. */
 record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<String> isSource) {
 
   /** A line may be seen a moment after the exit that it belongs to. */
   private static final long LAG_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+  /** So many kinds of errors are quoted beside those of the nodes that have failed. */
+  private static final int MAX_KINDS = 10;
+
   /**
-   * Returns the first new error of each of these nodes, and its last one. Replicas share a quote.
+   * Returns the first new error of each node that has failed, and its last one. Replicas share a
+   * quote.
    */
-  List<Event> errors(List<String> nodes, List<Event> proof) {
+  List<Event> ofFailed(List<String> failed, List<Event> proof) {
+    return firstAndLast(failed, proof).values().stream().map(it -> quote(it, proof)).toList();
+  }
+
+  /**
+   * Returns each other kind of error that any node has logged in a period, and not before the
+   * faults. Any of them may be the one that matters. So if there are too many, the nodes take
+   * turns, each with its earliest and its latest, and a gap counts the rest.
+   */
+  List<Event> between(long fromNanos, long toNanos, List<String> failed, List<Event> proof) {
+    Map<String, List<LoggedError>> byKind = new LinkedHashMap<>();
+    logs.values().stream()
+        .flatMap(
+            log -> newSince(facts.spans().getFirst().fromNanos(), LoggedError.all(log)).stream())
+        .filter(
+            it -> it.nanos() >= fromNanos && it.nanos() - LAG_NANOS <= toNanos && !isBugLine(it))
+        .sorted(Comparator.comparingLong(LoggedError::nanos))
+        .forEach(it -> byKind.computeIfAbsent(sharedKind(it), _ -> new ArrayList<>()).add(it));
+    byKind.keySet().removeAll(firstAndLast(failed, proof).keySet());
+    Map<String, Deque<Event>> byNode = new TreeMap<>();
+    for (List<LoggedError> alike : byKind.values()) {
+      byNode
+          .computeIfAbsent(alike.getFirst().node(), _ -> new ArrayDeque<>())
+          .add(quote(alike, proof));
+    }
+    List<Event> shown = new ArrayList<>();
+    for (int turn = 0; turn < MAX_KINDS; turn++) {
+      for (Deque<Event> own : byNode.values()) {
+        if (!own.isEmpty() && shown.size() < MAX_KINDS) {
+          shown.add(turn % 2 == 0 ? own.removeFirst() : own.removeLast());
+        }
+      }
+    }
+    Stream<Event> rest = byNode.values().stream().flatMap(Deque::stream);
+    rest.mapToLong(Event::nanos)
+        .min()
+        .ifPresent(nanos -> shown.add(new Story.Gap(nanos, byKind.size() - MAX_KINDS)));
+    return shown;
+  }
+
+  /** The proof has such a line already. */
+  private boolean isBugLine(LoggedError error) {
+    return facts.evidence().all(BugLine.class).stream()
+        .anyMatch(
+            it -> it.node().equals(error.node()) && it.line().endsWith(error.lines().getFirst()));
+  }
+
+  private static String sharedKind(LoggedError error) {
+    return error.kind().replace(error.node(), "");
+  }
+
+  private Map<String, List<LoggedError>> firstAndLast(List<String> nodes, List<Event> proof) {
     Map<String, List<LoggedError>> byKind = new LinkedHashMap<>();
     for (String node : nodes) {
       List<LoggedError> all =
@@ -38,24 +98,24 @@ record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<Strin
       }
       if (!fresh.isEmpty()) {
         for (LoggedError it : List.of(fresh.getFirst(), fresh.getLast())) {
-          byKind.computeIfAbsent(it.kind().replace(node, ""), _ -> new ArrayList<>()).add(it);
+          byKind.computeIfAbsent(sharedKind(it), _ -> new ArrayList<>()).add(it);
         }
       }
     }
-    List<Event> events = new ArrayList<>();
-    for (List<LoggedError> alike : byKind.values()) {
-      LoggedError first = Collections.min(alike, Comparator.comparingLong(LoggedError::nanos));
-      List<String> others =
-          alike.stream()
-              .map(LoggedError::node)
-              .filter(it -> !it.equals(first.node()))
-              .distinct()
-              .sorted()
-              .toList();
-      long nanos = Math.min(first.nanos(), exitNanos(first.node(), proof) - 1);
-      events.add(new Story.Logged(nanos, first.node(), first.shrunk(isSource), others));
-    }
-    return events;
+    return byKind;
+  }
+
+  private Event quote(List<LoggedError> alike, List<Event> proof) {
+    LoggedError first = Collections.min(alike, Comparator.comparingLong(LoggedError::nanos));
+    List<String> others =
+        alike.stream()
+            .map(LoggedError::node)
+            .filter(it -> !it.equals(first.node()))
+            .distinct()
+            .sorted()
+            .toList();
+    long nanos = Math.min(first.nanos(), exitNanos(first.node(), proof) - 1);
+    return new Story.Logged(nanos, first.node(), first.shrunk(isSource), others);
   }
 
   private static List<LoggedError> newSince(long nanos, List<LoggedError> errors) {

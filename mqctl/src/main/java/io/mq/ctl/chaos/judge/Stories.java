@@ -20,7 +20,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * Chooses the {@link Story} of a run: its whole proof, and the faults and elections nearest to it.
+ * Chooses the {@link Story} of a run: its whole proof, the faults and elections nearest to it, and
+ * the errors that the nodes logged on the way.
  */
 public final class Stories {
   /** So many events are told beside the proof. The merged log has all of them. */
@@ -66,9 +67,16 @@ public final class Stories {
                 facts.evidence().all(Exit.class).stream().map(Exit::node))
             .distinct()
             .toList();
-    List<Event> anchors = sorted(proof, quotes.errors(failed, proof));
+    List<Event> anchors = sorted(proof, quotes.ofFailed(failed, proof));
     List<Event> context = context();
-    return new Story(sorted(around(anchors, context), anchors), sorted(context, proof));
+    List<Event> told = sorted(around(anchors, context), anchors);
+    List<Event> errors =
+        told.stream()
+            .filter(Story.FaultBegan.class::isInstance)
+            .findFirst()
+            .map(fault -> quotes.between(fault.nanos(), anchors.getLast().nanos(), failed, proof))
+            .orElse(List.of());
+    return new Story(sorted(told, errors), sorted(context, proof));
   }
 
   private static List<Event> sorted(List<Event> some, List<Event> more) {

@@ -2,7 +2,9 @@ package io.mq.ctl.chaos.events;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class LoggedErrorTest {
@@ -104,5 +106,38 @@ class LoggedErrorTest {
                 at new Promise (<anonymous>)
                 at async Server.<anonymous> (/shop/app.js:2:61) {
             """));
+  }
+
+  @Test
+  void requests_that_succeed_meanwhile_change_no_error_wherever_their_lines_fall() {
+    String log =
+        """
+        Traceback (most recent call last):
+          File "/app/shop.py", line 7, in charge
+            total = prices[item]
+        KeyError: 'tea'
+        ERROR GET /cart 200 had no body
+        java.lang.IllegalStateException: GET /stock HTTP/1.1 200 came twice
+        \tat org.shop.Cart.add(Cart.java:61)
+        10.0.0.3 - - "GET /pay HTTP/1.1" 500 Internal Server Error
+        """;
+    List<String> successes =
+        List.of(
+            "10.77.0.254 - - [09/Jan/2027 10:00:00] \"GET /orders/7 HTTP/1.1\" 200 -",
+            "INFO:     10.77.0.254:4711 - \"POST /orders HTTP/1.1\" 201 Created",
+            "GET /orders 304 1.2 ms - -",
+            "10.0.0.3 - - \"GET / HTTP/1.1\" 200 12 \"http://shop/?last=TypeError\" \"curl\"");
+    Random random = new Random(Long.getLong("seed", 1));
+
+    assertEquals(3, errors(log).size());
+    for (int round = 0; round < 200; round++) {
+      List<String> lines = new ArrayList<>(log.lines().toList());
+      for (int left = 1 + random.nextInt(3); left > 0; left--) {
+        lines.add(
+            random.nextInt(lines.size() + 1), successes.get(random.nextInt(successes.size())));
+      }
+      String mixed = String.join("\n", lines);
+      assertEquals(errors(log), errors(mixed), mixed);
+    }
   }
 }

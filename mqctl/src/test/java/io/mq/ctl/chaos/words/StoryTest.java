@@ -16,12 +16,16 @@ import io.mq.ctl.support.finding.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the screen says about a finding. */
 class StoryTest {
@@ -151,8 +155,7 @@ class StoryTest {
   }
 
   @Test
-  void a_node_that_stops_answering_is_quoted_with_its_first_new_error_and_its_last()
-      throws IOException {
+  void a_node_that_stops_answering_is_shown_with_the_new_errors_of_all_nodes() throws IOException {
     run.logs("n2", "ERROR no metrics on port 9100")
         .writes("n2", 1)
         .suffers("isolate", "n2")
@@ -168,7 +171,9 @@ class StoryTest {
         n2 was running, but still failed mqctl's status check after 60s. Before that, n2 was cut off.
         12:00:00.300 n2 was cut off
         12:00:00.400 the cut of n2 was healed
+        12:00:00.600 n1 | ERROR n2 is away
         12:00:00.700 n2 | ERROR the index went back
+        12:00:00.800 n2 | ERROR closing
         12:00:00.900 n2 | ERROR already closed
         12:01:01.000 n2 was running, but had passed no status check for 61 s
 
@@ -235,5 +240,29 @@ class StoryTest {
         result.reason());
     assertFalse(result.told().toString().contains("open log"), result.told().toString());
     assertTrue(result.toldInFull().contains("  open log"), result.toldInFull().toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  void each_new_error_between_the_fault_and_the_failure_is_shown_or_counted(int seed)
+      throws IOException {
+    Random random = new Random(seed);
+    run.logs("n3", "ERROR as usual").writes("n1", 1).suffers("kill", "n1");
+    List<String> errors = new ArrayList<>();
+    int quiet = random.nextInt(3 * seed);
+    for (int i = 0; i < 3 * seed; i++) {
+      String node = i == quiet ? "n2" : "n3";
+      String error = "ERROR cannot load " + (char) ('a' + i) + "-shelf";
+      errors.add(node + " | " + error);
+      run.logs(node, error).logs("n3", "ERROR as usual");
+    }
+    run.reads("n2", null).logs("n3", "shutting").logs("n3", "down").logs("n3", "ERROR too late");
+
+    String screen = screen();
+    long hidden = errors.stream().filter(it -> !screen.contains(it)).count();
+    assertEquals(Math.max(0, errors.size() - 10), hidden, screen);
+    assertEquals(hidden > 0, screen.contains("(" + hidden + " more "), screen);
+    assertTrue(screen.contains(errors.get(quiet)), "a noisy node hides no other: " + screen);
+    assertFalse(screen.contains("as usual") || screen.contains("too late"), screen);
   }
 }
