@@ -67,7 +67,14 @@ public final class Fingerprint {
         Math.max(
             search.resolve(SearchFolder.STATE).toFile().lastModified(),
             new RunFolder(search).report().toFile().lastModified());
-    return lastChange.filter(it -> it.time().toEpochMilli() > workedMillis).map(Change::path);
+    // The time of a folder shows a deletion only until a file that does not count is written there.
+    return lastChange
+        .filter(it -> it.time().toEpochMilli() > workedMillis)
+        .map(Change::path)
+        .or(() ->
+            InputList.read(search)
+                .flatMap(old -> list.goneSince(old).stream().findFirst())
+                .map(Path::of));
   }
 
   InputList list() {

@@ -85,7 +85,6 @@ public record InputList(
   /** Returns a clause for each file that is seen to differ, the latest first. */
   private List<String> filesChangedSince(InputList old) {
     Map<String, Source> before = old.byPath();
-    Map<String, Source> now = byPath();
     // In a new checkout, all times differ.
     boolean timesTell = files.stream().anyMatch(it -> it.equals(before.get(it.path())));
     List<String> changes = new ArrayList<>();
@@ -98,10 +97,19 @@ public record InputList(
         changes.add(file.path() + " has changed");
       }
     }
-    old.files.stream()
-        .filter(file -> !now.containsKey(file.path()))
-        .forEach(file -> changes.add(file.path() + " is gone"));
+    goneSince(old).forEach(path -> changes.add(path + " is gone"));
     return changes;
+  }
+
+  /** Returns the paths of an earlier list that this one lacks. */
+  List<String> goneSince(InputList old) {
+    Map<String, Source> now = byPath();
+    // Older releases listed harmless files too, and gave absolute paths outside the folder.
+    return old.files.stream()
+        .map(Source::path)
+        .filter(path -> !now.containsKey(path) && !Inputs.HARMLESS.matcher(path).matches())
+        .filter(path -> !(path.startsWith("/") && Files.exists(Path.of(path))))
+        .toList();
   }
 
   private Map<String, Source> byPath() {

@@ -21,19 +21,25 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
 
 /**
  * Digests of what a search depends on. Cells of an earlier call count only while they match, since
@@ -42,8 +48,8 @@ import java.util.zip.CheckedInputStream;
  *
  * @param command of the options, and of the environment variables that the programs mention
  * @param files of the cluster with its images, and of the sizes and times of programs and settings
- * @param contents of the command and of what all files contain, wherever they lie; empty if they
- *     are too many
+ * @param contents of the command and of what all files contain; empty if they are too many. It is
+ *     the same for each copy of a checkout, wherever and whenever that was made
  */
 public record Inputs(String command, String files, Optional<String> contents) {
 
@@ -63,18 +69,28 @@ public record Inputs(String command, String files, Optional<String> contents) {
   private static final Instant STARTED =
       Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
 
-  private static final String HERE = Path.of("").toAbsolutePath().toString();
+  /** No system depends on these, unless one of its commands names them. */
+  static final Pattern HARMLESS =
+      Pattern.compile(
+          "(.*/)?(((?i:readme)|CHANGELOG|CONTRIBUTING|LICENSE|NOTICE|AUTHORS|CODEOWNERS)"
+              + "([.](md|txt|rst|adoc))?|[.](gitignore|gitattributes|editorconfig))");
 
   private static final Set<String> GENERATED =
       Set.of("node_modules", "__pycache__", "target", "build", "venv");
 
   public static Fingerprint of(Trial trial, Options options, Path runsFolder, Path acceptedFile)
       throws IOException {
+    return of(trial, options, runsFolder, acceptedFile, Path.of("").toAbsolutePath());
+  }
+
+  /** Does the same for a call in some folder. */
+  static Fingerprint of(Trial trial, Options options, Path runsFolder, Path acceptedFile, Path here)
+      throws IOException {
     List<Object> command =
         new ArrayList<>(
             List.of(
                 RunSpec.of(trial, List.of(), List.of()).command(""),
-                Path.of("").toAbsolutePath(),
+                here,
                 options.selection(),
                 options.outageMillis(),
                 options.confirmations()));
@@ -82,24 +98,25 @@ public record Inputs(String command, String files, Optional<String> contents) {
     if (options.longMillis() != Outage.LONG_MILLIS) {
       command.add(options.longMillis());
     }
-    Sources sources = new Sources(runsFolder.toAbsolutePath().normalize(), acceptedFile);
+    List<Path> named = NamedPaths.of(trial, here);
+    Sources sources = new Sources(here, here.resolve(runsFolder).normalize(), acceptedFile, named);
     List<Path> roots = new ArrayList<>();
+    List<Setting> images = new ArrayList<>();
+    trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
+    if (trial.system() instanceof Subject.FromFile from) {
+      addCluster(from, sources, roots, images);
+    }
+    sources.readAll(roots.stream().map(it -> here.resolve(it).normalize()).distinct().toList());
     List<Setting> settings =
         new ArrayList<>(
             List.of(
-                setting("the command", command.getFirst()),
+                setting("the command", sources.portable(command.getFirst().toString())),
                 setting("--only", options.selection().only()),
                 setting("--skip", options.selection().skip()),
                 setting("--for", options.outageMillis()),
                 setting("--long", options.longMillis()),
                 setting("--confirm", options.confirmations())));
-    trial.driver().tests().map(TestPlan::directory).ifPresent(roots::add);
-    if (trial.system() instanceof Subject.FromFile from) {
-      addCluster(from, sources, roots, settings);
-    }
-    for (Path root : roots.stream().map(Path::normalize).distinct().toList()) {
-      sources.read(root);
-    }
+    settings.addAll(images);
     Map<String, String> variables = new TreeMap<>();
     ChaosLauncher.usedVariables(trial).forEach(name -> variables.put(name, System.getenv(name)));
     return new Fingerprint(
@@ -107,7 +124,10 @@ public record Inputs(String command, String files, Optional<String> contents) {
         assignments -> of(assignments, command, sources),
         sources.lastChange,
         new InputList(
-            HERE, settings, List.copyOf(variables.keySet()), List.copyOf(sources.listed.values())));
+            here.toString(),
+            settings,
+            List.copyOf(variables.keySet()),
+            List.copyOf(sources.listed.values())));
   }
 
   private static void addCluster(
@@ -126,7 +146,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
         settings.add(setting(InputList.IMAGE + each.service(), each.image().id()));
       }
     }
-    sources.sums.add(portable(cluster));
+    sources.sums.add(cluster);
     from.source().files().stream()
         .map(Path::toAbsolutePath)
         .forEach(file -> roots.add(Files.isDirectory(file) ? file : file.getParent()));
@@ -137,16 +157,17 @@ public record Inputs(String command, String files, Optional<String> contents) {
   }
 
   private static Setting setting(String name, Object value) {
-    return new Setting(name, FileStamps.digest(portable(value.toString())));
+    return new Setting(name, FileStamps.digest(value));
   }
 
   private static Inputs of(String assignments, List<Object> words, Sources sources) {
     List<Object> command = new ArrayList<>(words);
     command.set(0, assignments + words.getFirst());
+    List<String> sums = sources.sums.stream().map(sources::portable).sorted().toList();
     return new Inputs(
         FileStamps.digest(command),
         FileStamps.digest(sources.times),
-        Optional.of(FileStamps.digest(portable(command.toString()) + sources.sums))
+        Optional.of(FileStamps.digest(sources.portable(command.toString()) + sums))
             .filter(_ -> sources.isComplete));
   }
 
@@ -159,10 +180,6 @@ public record Inputs(String command, String files, Optional<String> contents) {
   boolean matches(Inputs other, boolean isUntouched) {
     return (isUntouched && command.equals(other.command) && files.equals(other.files))
         || (contents.isPresent() && contents.equals(other.contents));
-  }
-
-  private static String portable(String text) {
-    return text.replace(HERE, ".");
   }
 
   /** Lists the files below some folders. */
@@ -180,13 +197,28 @@ public record Inputs(String command, String files, Optional<String> contents) {
     /** The files to which the shell has redirected the output of this call. */
     private final Set<Object> ownOutput = new HashSet<>();
 
+    /** The places outside the current folder that were read, in that order. */
+    private final List<Path> outside = new ArrayList<>();
+
+    /** The links to folders that are still to be read. A walk finds them in no fixed order. */
+    private final NavigableSet<Path> links = new TreeSet<>();
+
+    /** The places that count whatever their names are, such as a file that is mounted. */
+    private final Set<Path> mounted = new HashSet<>();
+
+    private final Set<Path> entered = new HashSet<>();
+    private final List<Path> named;
+    private final Path here;
     private final Path runs;
     private final Path accepted;
     private Path root;
+    private Pattern places;
     private int visits;
     private long bytes;
 
-    Sources(Path runs, Path accepted) {
+    Sources(Path here, Path runs, Path accepted, List<Path> named) {
+      this.here = here;
+      this.named = named;
       this.runs = runs;
       this.accepted = accepted;
       for (String stream : List.of("/dev/stdout", "/dev/stderr")) {
@@ -198,7 +230,54 @@ public record Inputs(String command, String files, Optional<String> contents) {
       }
     }
 
-    void read(Path folder) throws IOException {
+    /** Reads some places, then what the commands name, and then the folders behind links. */
+    void readAll(List<Path> roots) throws IOException {
+      for (Path each : roots) {
+        mounted.add(each);
+        read(each);
+      }
+      // A folder comes before the files in it, so that those need no place of their own.
+      for (Path each : named.stream().sorted(Comparator.comparing(Files::isRegularFile)).toList()) {
+        readIfNew(each);
+      }
+      while (!links.isEmpty()) {
+        Path target = links.removeFirst().toRealPath();
+        if (NamedPaths.isOfUser(target, here)) {
+          readIfNew(target);
+        }
+      }
+      // The longest path must match, and only as a whole: /app is no part of /srv/app or /app.py.
+      places =
+          Pattern.compile(
+              Stream.concat(Stream.of(here), outside.stream())
+                  .map(Path::toString)
+                  .sorted(Comparator.comparingInt(String::length).reversed())
+                  .map(Pattern::quote)
+                  .collect(
+                      Collectors.joining(
+                          "|", "(?:(?<![\\w./])|(?<=-[A-Za-z]))(?:", ")(?![\\w.-])")));
+    }
+
+    /** Returns a text without the places of this checkout, which differ between machines. */
+    String portable(String text) {
+      return places
+          .matcher(text)
+          .replaceAll(found -> {
+            Path place = Path.of(found.group());
+            return place.equals(here) ? "." : "<" + outside.indexOf(place) + ">";
+          });
+    }
+
+    private void readIfNew(Path place) throws IOException {
+      if (!entered.contains(place) && !listed.containsKey(place) && !place.startsWith(runs)) {
+        read(place);
+      }
+    }
+
+    private void read(Path folder) throws IOException {
+      if (!folder.startsWith(here)) {
+        outside.add(folder);
+      }
       root = folder;
       visits = 0;
       newestEntries.clear();
@@ -217,13 +296,31 @@ public record Inputs(String command, String files, Optional<String> contents) {
       bytes += size;
       isComplete &= bytes <= MAX_BYTES;
       if (isComplete) {
-        try (CheckedInputStream in =
-            new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
-          in.transferTo(OutputStream.nullOutputStream());
-          sums.add(portable(file.toString()) + " " + size + " " + in.getChecksum().getValue());
+        try {
+          sums.add(file + " " + (file.toString().endsWith(".jar") ? sumOfJar(file) : sumOf(file)));
         } catch (IOException e) {
           isComplete = false;
         }
+      }
+    }
+
+    private static String sumOf(Path file) throws IOException {
+      try (CheckedInputStream in =
+          new CheckedInputStream(Files.newInputStream(file), new CRC32C())) {
+        return in.transferTo(OutputStream.nullOutputStream()) + " " + in.getChecksum().getValue();
+      }
+    }
+
+    /** Each machine builds its own jar, whose entries then differ only in their times and order. */
+    private static String sumOfJar(Path file) throws IOException {
+      try (ZipFile jar = new ZipFile(file.toFile())) {
+        return FileStamps.digest(
+            jar.stream()
+                .map(it -> it.getName() + " " + it.getSize() + " " + it.getCrc())
+                .sorted()
+                .toList());
+      } catch (ZipException e) {
+        return sumOf(file);
       }
     }
 
@@ -248,30 +345,49 @@ public record Inputs(String command, String files, Optional<String> contents) {
       return time;
     }
 
-    private boolean enters(Path folder) {
+    private boolean isGenerated(Path folder) {
       String name = String.valueOf(folder.getFileName());
-      boolean isOutput =
-          folder.equals(runs)
-              || name.startsWith(".")
-              || GENERATED.contains(name)
-              || Files.exists(folder.resolve(SearchFolder.STATE))
-              || Files.exists(folder.resolve("history.jsonl"));
+      return folder.equals(runs)
+          || name.startsWith(".")
+          || GENERATED.contains(name)
+          || Files.exists(folder.resolve(SearchFolder.STATE))
+          || Files.exists(folder.resolve("history.jsonl"));
+    }
+
+    private boolean enters(Path folder) {
       var _ = visitEntry(folder);
-      if (isOutput && !folder.equals(root)) {
+      if (isGenerated(folder) && !folder.equals(root)) {
         return false;
       }
+      entered.add(folder);
       newestEntries.put(folder, Instant.EPOCH);
       return true;
     }
 
+    private String nameOf(Path file) {
+      boolean isNear =
+          here.getNameCount() > 0 && file.startsWith(here.getRoot().resolve(here.getName(0)));
+      return (isNear ? here.relativize(file) : file).toString();
+    }
+
     private boolean visit(Path file, BasicFileAttributes attributes) {
-      if (AcceptedFindings.isFileOfEntries(file, accepted)
+      boolean isHarmless =
+          HARMLESS.matcher(file.getFileName().toString()).matches()
+              && !named.contains(file)
+              && !mounted.contains(file);
+      if (isHarmless
+          || AcceptedFindings.isFileOfEntries(file, accepted)
           || ownOutput.contains(attributes.fileKey())) {
         var _ = visitEntry(file);
         return true;
       }
+      if (attributes.isSymbolicLink()
+          && Files.isDirectory(file)
+          && (file.equals(root) || !isGenerated(file))) {
+        links.add(file);
+      }
       boolean isSource =
-          file.equals(root)
+          mounted.contains(file)
               || SOURCE.matcher(file.getFileName().toString()).matches()
               || (attributes.isRegularFile() && Files.isExecutable(file));
       if (isSource) {
@@ -281,7 +397,7 @@ public record Inputs(String command, String files, Optional<String> contents) {
       if (Files.isRegularFile(file)
           && (isSource || !OUTPUT.matcher(file.getFileName().toString()).matches())) {
         long size = file.toFile().length();
-        String name = portable(file.toString()).replaceFirst("^[.]/", "");
+        String name = nameOf(file);
         long millis = attributes.lastModifiedTime().toMillis();
         // Mounts and build contexts mostly lie in the current folder, and are read only once.
         if (listed.put(file, new InputList.Source(name, size, millis)) == null) {
