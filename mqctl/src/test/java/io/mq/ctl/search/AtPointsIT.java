@@ -186,7 +186,7 @@ class AtPointsIT {
             search.progress());
 
     assertEquals(
-        List.of("2 trials: back, but a fault did not strike"),
+        List.of("2 trials in one run: the system came back each time, but a fault did not strike"),
         lines.stream().map(line -> line.replaceFirst(" \\[.*", "")).toList());
   }
 

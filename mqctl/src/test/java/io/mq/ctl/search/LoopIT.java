@@ -92,8 +92,10 @@ class LoopIT {
     SimulatedSearch points = search(soundShop(), "kill before sync wal/*", "").call(HOURS);
 
     assertEquals(
-        "Not tried: 1 service (web); 3 faults (slow, disk-fail, disk-full); all points (single"
-            + " requests or file operations).",
+        """
+        Not tried: slow, disk-fail, disk-full, because of --only or --skip.
+        Not tried: any fault of web; all points (single requests or file operations).\
+        """,
         table.parts().notTried());
     assertTrue(
         points
@@ -110,7 +112,8 @@ class LoopIT {
 
     assertEquals(
         "UNDECIDED The time has ended; the same command continues. Left: db:kill, db:vanish,"
-            + " db:late-start, db:new-address, db:reset, db:overloaded and 21 more.",
+            + " db:late-start, db:new-address, db:reset, db:overloaded and others (27 trials in"
+            + " all).",
         search.call(1).verdict());
     assertEquals(
         "VIOLATION EXIT of bug. It has shown in 2 of 2 tries.", search.call(1).verdictAndTries());
@@ -204,8 +207,8 @@ class LoopIT {
             .call(HOURS);
 
     assertEquals(
-        "UNDECIDED It fails. A new cluster has failed too, but in a way that does not rule out a"
-            + " sound system.",
+        "UNDECIDED It fails. A new cluster has failed too, but that does not confirm it, because a"
+            + " busy machine or a flaky test could have caused that failure.",
         search.verdict());
     assertTrue(
         lines.contains("db:kill on a new cluster: FAILS, which does not confirm the finding"),

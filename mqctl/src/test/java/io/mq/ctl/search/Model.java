@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A stand-in for a real system: its services, what its steps cost, the points that it reaches, and
@@ -89,6 +90,7 @@ public final class Model {
 
   final String name;
   final List<Service> services = new ArrayList<>();
+  private final List<Layout.Misfit> misfits = new ArrayList<>();
   final List<Spot> spots = new ArrayList<>();
 
   /** How long a run of the tests takes; 0 for a built-in workload. */
@@ -195,6 +197,20 @@ public final class Model {
     return bug(effect, (_, _, _) -> false);
   }
 
+  /** Makes it a cluster whose file lacks {@code keeps_data}. */
+  Model forgetful() {
+    for (Outage outage : Outage.values()) {
+      if (outage.stopsNodes()) {
+        misfits.add(new Layout.Misfit(outage, List.of("it needs keeps_data: true")));
+      }
+    }
+    services.replaceAll(it ->
+        it.with(
+            it.name(),
+            it.fits().stream().filter(outage -> !outage.stopsNodes()).collect(Collectors.toSet())));
+    return this;
+  }
+
   public Layout layout() {
     return new Layout(
         services,
@@ -203,6 +219,7 @@ public final class Model {
         true,
         true,
         !services.getFirst().isContainer(),
-        suiteMillis == 0 ? List.of(Situation.values()) : List.of());
+        suiteMillis == 0 ? List.of(Situation.values()) : List.of(),
+        misfits);
   }
 }

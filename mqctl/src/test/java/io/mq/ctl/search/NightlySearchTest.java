@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -248,5 +250,29 @@ class NightlySearchTest {
     Saved next = busy.saved().afterChange(model.layout(), OPTIONS, (_, _) -> false);
 
     assertTrue(next.outdated().orElseThrow().hasFailed("db:kill"));
+  }
+
+  @Test
+  void a_trial_that_only_led_up_to_a_finding_is_never_said_to_have_failed() {
+    int withEarlierSteps = 0;
+    Options options = SimulatedSearch.options("", "");
+    for (Model model : Models.all().stream().filter(it -> it.layout().hasTests()).toList()) {
+      SimulatedSearch search = new SimulatedSearch(model, 1, options).call(2 * NIGHT);
+      Saved found = search.saved();
+      Outdated outdated =
+          found.afterChange(model.layout(), options, (_, _) -> false).outdated().orElseThrow();
+      for (Suspicion finding : found.findings()) {
+        for (Attempt step : finding.recipe().steps()) {
+          if (search.progress().known().hasSurvived(step.key())
+              && found.findings().stream()
+                  .noneMatch(it -> it.subject().place().equals(step.place()))) {
+            withEarlierSteps++;
+            assertFalse(
+                outdated.places().containsValue(step.place()), model.name + ": " + step.place());
+          }
+        }
+      }
+    }
+    assertTrue(withEarlierSteps > 0);
   }
 }

@@ -271,4 +271,64 @@ class TableTest {
     assertTrue(
         search.verdict().startsWith("UNDECIDED The tests block themselves"), search.verdict());
   }
+
+  @Test
+  void a_search_that_could_kill_nothing_is_ok_only_if_the_user_has_left_kills_out() {
+    SimulatedSearch all = search(Stories.soundShop().forgetful(), "", "points").call(HOURS);
+    SimulatedSearch some = search(Stories.soundShop().forgetful(), "", "points,kill").call(HOURS);
+
+    assertEquals(
+        "UNDECIDED No service was killed. A kill does not work on this cluster: it needs"
+            + " keeps_data: true. To search without kills, give --skip kill.",
+        all.verdict());
+    assertEquals(Status.OK, some.status());
+    assertTrue(
+        some.parts()
+            .notTried()
+            .matches(
+                "(?s)Not tried: kill, restart, [^.]*, because they need keeps_data: true[.].*"),
+        some.parts().notTried());
+  }
+
+  @Test
+  void each_outage_has_a_row_with_a_result_or_is_named_as_not_tried() {
+    for (long millis : List.of(1L, 60_000L, HOURS)) {
+      SimulatedSearch search =
+          search(Stories.soundShop(), "", "points,slow")
+              .distorting(TableTest::withoutHttp)
+              .call(millis);
+      List<String> screen = search.result().lines(false);
+
+      for (Outage outage : Outage.values()) {
+        boolean hasRow = screen.stream().anyMatch(it -> it.startsWith(outage.word() + " "));
+        boolean isNamed = search.parts().notTried().matches("(?s).* " + outage.word() + "[,;.].*");
+        assertTrue(hasRow != isNamed, outage + " in " + String.join("\n", screen));
+      }
+    }
+  }
+
+  private static Result withoutHttp(Result result) {
+    Result.Sights seen = result.sights();
+    Topology topology =
+        new Topology(
+            List.of(), List.of(), List.of(), List.of(), false, List.of("n1", "n2"), List.of());
+    return new Result(
+        result.outcome(),
+        result.isWell(),
+        result.isStarved(),
+        result.tookMillis(),
+        result.faults(),
+        result.tests(),
+        new Result.Sights(
+            seen.points(),
+            seen.isCutOff(),
+            seen.starts(),
+            seen.readyNanos(),
+            seen.loadEndNanos(),
+            seen.hasOneLeader(),
+            seen.ended(),
+            seen.empty(),
+            topology),
+        result.observed());
+  }
 }

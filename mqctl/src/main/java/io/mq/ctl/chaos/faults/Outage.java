@@ -94,9 +94,16 @@ public enum Outage {
 
   /** Returns the outages that are tried at a point, whatever its service is. */
   public static List<Outage> at(Point point) {
-    return Stream.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE)
-        .filter(each -> each.fits(point))
-        .toList();
+    return atAnyPoint().stream().filter(each -> each.fits(point)).toList();
+  }
+
+  /** Returns true if a search tries it at some points. It restarts a service only at requests. */
+  public boolean isTriedAtPoints() {
+    return this == RESTART || atAnyPoint().contains(this);
+  }
+
+  private static List<Outage> atAnyPoint() {
+    return List.of(KILL, RESET, POWER_LOSS, DISK_FAIL, DISK_FULL, PAUSE);
   }
 
   /** Returns false if it would have nothing to act on at a point. */

@@ -25,7 +25,7 @@ public enum TestEnd {
   UNCLEAR("failed, perhaps for lack of an answer"),
 
   /** It failed on what good answers said, but an outage alone may have caused that. */
-  UNCONFIRMED("failed, although it got answers"),
+  UNCONFIRMED("failed, and mqctl saw none of its requests fail"),
   /**
    * It had given up waiting for work, which was still not done at the limit. This is recorded then.
    */

@@ -16,12 +16,12 @@ import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
-import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.checker.workload.Availability;
 import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Selection.Choice;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.ClusterException;
 import io.mq.shared.text.Suggestions;
@@ -44,6 +44,11 @@ import java.util.stream.Stream;
  */
 public record Grid(Layout layout, Traits traits) {
 
+  static final String NO_POINTS =
+      "points need sandbox: true or keeps_data: true in the cluster file.";
+
+  private static final String NEEDS_VOLUME = "it needs a service with a volume of its own";
+
   /** Returns the grid of a trial on a temporary cluster. */
   public static Grid of(Trial trial) {
     Layout.Load load =
@@ -65,8 +70,15 @@ public record Grid(Layout layout, Traits traits) {
     for (Service node : nodes.all()) {
       boolean isSpared = services.size() >= traits.nodes();
       Set<Outage> fits = EnumSet.copyOf(node.fits());
-      fits.removeIf(outage -> isSpared || !fits(outage, traits, nodes.all().size()));
+      fits.removeIf(outage -> isSpared || !lacks(outage, traits, nodes.all().size()).isEmpty());
       services.add(node.with(node.name(), fits));
+    }
+    List<Layout.Misfit> misfits = new ArrayList<>();
+    for (Outage outage : Outage.values()) {
+      if (services.stream().noneMatch(it -> it.fits().contains(outage))) {
+        List<String> reasons = lacks(outage, traits, services.size());
+        misfits.add(new Layout.Misfit(outage, reasons.isEmpty() ? List.of(NEEDS_VOLUME) : reasons));
+      }
     }
     boolean hasPoints =
         !traits.isMqnode()
@@ -82,22 +94,38 @@ public record Grid(Layout layout, Traits traits) {
             nodes.hasOneProgram(),
             Stream.of(Situation.values())
                 .filter(it -> allowsStorms && StormFault.misfit(it, traits).isEmpty())
-                .toList()),
+                .toList(),
+            List.copyOf(misfits)),
         traits);
   }
 
-  private static boolean fits(Outage outage, Traits system, int nodes) {
-    // Without data on disk, only a minority may stop, and one or two nodes have none.
-    boolean mayStop = system.keepsData() || system.nodes() >= 3;
+  /** Returns all reasons why a system does not allow an outage, whichever service it would hit. */
+  private static List<String> lacks(Outage outage, Traits system, int nodes) {
     // An error of the disk strikes at a point, which needs what a power loss needs.
     FaultKind kind = (outage.error().isPresent() ? Outage.POWER_LOSS : outage).kind();
+    List<Need> needs = new ArrayList<>(kind.needs());
+    List<String> reasons = new ArrayList<>();
+    if (!system.keepsData()) {
+      // A search traces files by itself, so only this field is missing for the faults of the disk.
+      boolean needsData = needs.removeAll(List.of(Need.DATA, Need.DISKS));
+      // Without data on disk, only a minority may stop, and one or two nodes have none.
+      if (needsData || (outage.stopsNodes() && system.nodes() < 3)) {
+        reasons.add("it needs keeps_data: true in the cluster file");
+      }
+    }
+    system
+        .offers()
+        .refusal(needs)
+        .map(it -> it.isEmpty() ? "mqctl cannot inject such faults into these nodes" : it)
+        .ifPresent(reasons::add);
     // A cut leaves the links to spared nodes alone, while other faults meet their traffic, too.
     boolean hasPeers = (outage.has(Open.SILENT) ? system.nodes() : nodes) > 1;
-    boolean hasLinks = hasPeers || system.carriesClients();
-    return (mayStop || !outage.stopsNodes())
-        && (nodes > 1 || !outage.needsCallers())
-        && (hasLinks || !kind.has(Impact.LINKS))
-        && new SupportedFaults(system).supports(kind);
+    if (nodes == 1 && outage.needsCallers()) {
+      reasons.add("it needs more nodes");
+    } else if (kind.has(Impact.LINKS) && !hasPeers && !system.carriesClients()) {
+      reasons.add("it needs more nodes, or sandbox: true in the cluster file");
+    }
+    return reasons;
   }
 
   /** Returns the name of a fault's kind, or else the word itself. */
@@ -108,81 +136,122 @@ public record Grid(Layout layout, Traits traits) {
   /**
    * Returns the selection with the names of these services.
    *
-   * @throws ClusterException if it names something else, or leaves nothing to try
+   * @throws ClusterException if it names anything that the search would not try, or leaves nothing
+   *     to try
    */
   public Selection check(Selection typed) {
     Selection selection = typed.among(layout.targets(), Grid::nameInCatalog);
-    Optional<String> mistake =
+    Optional<String> refusal =
         selection
             .mistake(layout.targets(), this::advice)
-            .or(() ->
-                Stream.of(Situation.values())
-                    .filter(it -> selection.only().contains(it.storm()))
-                    .flatMap(it -> StormFault.misfit(it, traits).stream())
-                    .findFirst());
-    if (mistake.isPresent()) {
-      throw ClusterException.usage(mistake.get());
-    }
-    List<Outage> named = Stream.of(Outage.values()).filter(selection::asksFor).toList();
-    if (!named.isEmpty()
-        && named.stream().allMatch(it -> misfit(it).isPresent())
-        && selection.isOnlyOfNamedFaults()) {
-      String hint =
-          nearest(named.getFirst().word()).stream()
-              .filter(it -> !selection.skip().contains(it))
-              .findFirst()
-              .map(it -> " Did you mean " + it + "?")
-              .orElse("");
-      throw ClusterException.usage(misfit(named.getFirst()).orElseThrow() + hint);
-    }
-    boolean hasCell =
-        layout.targets().stream()
-            .anyMatch(each ->
-                Outage.ofTable().stream()
-                    .anyMatch(it -> each.fits().contains(it) && selection.includes(each, it)));
-    if (!hasCell
-        && layout.situations().stream().noneMatch(selection::includes)
-        && !(selection.hasPoints() && layout.hasPoints())) {
-      throw ClusterException.usage(
-          "no fault that fits a service is left; change --only or --skip"
-              + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file."));
+            .or(() -> unplannedStorm(selection))
+            .or(() -> unplannedDemand(selection))
+            .or(() -> emptiness(selection));
+    if (refusal.isPresent()) {
+      throw ClusterException.usage(refusal.get());
     }
     return selection;
   }
 
-  /**
-   * Returns what the file lacks for the faults that the user has named, or else for power losses.
-   */
-  public List<String> misfits(Selection selection) {
-    return Stream.of(Outage.values())
-        .filter(it ->
-            selection.asksFor(it)
-                || (it == Outage.POWER_LOSS
-                    && layout.targets().stream()
-                        .anyMatch(service -> selection.includes(service, it))))
-        .flatMap(it -> misfit(it).stream())
-        .toList();
-  }
-
-  /** Returns a sentence if an outage fits no service. */
-  private Optional<String> misfit(Outage outage) {
-    if (layout.targets().stream().anyMatch(it -> it.fits().contains(outage))) {
+  private Optional<String> unplannedStorm(Selection selection) {
+    List<Situation> named = Stream.of(Situation.values()).filter(selection::names).toList();
+    boolean hasAny = layout.situations().stream().anyMatch(selection::includes);
+    if (!selection.namesStorms() || (hasAny && layout.situations().containsAll(named))) {
       return Optional.empty();
     }
-    String reason =
-        traits
-            .offers()
-            .refusal(outage.kind().needs())
-            .filter(it -> !it.isEmpty())
-            .orElse(
-                outage.needsDisk()
-                    ? "it needs a service with a volume of its own"
-                    : "it needs more nodes");
-    if (!traits.keepsData()
-        && (outage.needsDisk() || (outage.stopsNodes() && traits.nodes() < 3))) {
-      reason = "it needs keeps_data: true in the cluster file";
+    List<Situation> wanted = named.isEmpty() ? List.of(Situation.values()) : named;
+    return wanted.stream()
+        .flatMap(it -> StormFault.misfit(it, traits).stream())
+        .findFirst()
+        .or(() -> Optional.of("storms need a built-in workload, and no --availability."));
+  }
+
+  private Optional<String> unplannedDemand(Selection selection) {
+    for (List<Choice> choices : selection.demands(layout.targets())) {
+      if (choices.stream().noneMatch(it -> isPlanned(it, selection))) {
+        return Optional.of(
+            choices.stream()
+                .filter(Grid::fits)
+                .findFirst()
+                .map(it -> whyNotChosen(it, selection))
+                .orElseGet(() -> whyMisfit(choices.getFirst(), selection)));
+      }
     }
-    return Optional.of(outage.word() + " does not work on this cluster: " + reason + ".");
+    return selection.choosesPoints() && !layout.hasPoints()
+        ? Optional.of(NO_POINTS)
+        : Optional.empty();
+  }
+
+  private static boolean fits(Choice choice) {
+    return choice.service().fits().contains(choice.outage());
+  }
+
+  private boolean isPlanned(Choice choice, Selection selection) {
+    boolean isAtPoints =
+        layout.hasPoints() && selection.includesAtPoints(choice.service(), choice.outage());
+    return fits(choice) && (isAtPoints || isCell(choice.service(), choice.outage(), selection));
+  }
+
+  private static boolean isCell(Service service, Outage outage, Selection selection) {
+    return Outage.ofTable().contains(outage) && selection.includes(service, outage);
+  }
+
+  private String whyMisfit(Choice choice, Selection selection) {
+    String fault = choice.outage().word();
+    String problem =
+        layout
+            .misfit(choice.outage())
+            .map(Layout.Misfit::sentence)
+            .orElse(
+                "%s does not work on %s: %s."
+                    .formatted(fault, choice.service().name(), NEEDS_VOLUME));
+    if (selection.only().size() > 1) {
+      return problem + " Change that, or leave " + fault + " out.";
+    }
+    return nearest(fault).stream()
+        .filter(it -> !it.equals(fault) && !selection.skip().contains(it))
+        .findFirst()
+        .map(it -> problem + " Did you mean " + it + "?")
+        .orElse(problem);
+  }
+
+  /** Says why the values of a selection rule each other out. */
+  private String whyNotChosen(Choice choice, Selection selection) {
+    String fault = choice.outage().word();
+    if (!layout.hasPoints()) {
+      return NO_POINTS;
+    }
+    if (!selection.choosesPoints()) {
+      return "%s strikes only at points, which SERVICE:FAULT and --skip points leave out; try --only %s,%1$s."
+          .formatted(fault, choice.service().name());
+    }
+    return selection.hasPoints()
+        ? "%s is not tried at the points that --only selects; give it a search of its own."
+            .formatted(choice.service().cell(choice.outage()))
+        : "--only asks for faults at points, and --skip leaves them out; remove --skip points.";
+  }
+
+  private Optional<String> emptiness(Selection selection) {
+    boolean hasCell =
+        layout.targets().stream()
+            .anyMatch(each -> each.fits().stream().anyMatch(it -> isCell(each, it, selection)));
+    boolean hasStorm = layout.situations().stream().anyMatch(selection::includes);
+    return hasCell || hasStorm || (selection.hasPoints() && layout.hasPoints())
+        ? Optional.empty()
+        : Optional.of(
+            "no fault that fits a service is left; change --only or --skip"
+                + (traits.keepsData() ? "." : ", or write keeps_data: true in the cluster file."));
+  }
+
+  /** Returns a warning for kills and for power losses, if they are chosen and do not work. */
+  public List<String> misfits(Selection selection) {
+    return Stream.concat(
+            layout
+                .missing(Outage.KILL, selection)
+                .map(it -> it.sentence() + " Without kills, the search cannot end with OK.")
+                .stream(),
+            layout.missing(Outage.POWER_LOSS, selection).map(Layout.Misfit::sentence).stream())
+        .toList();
   }
 
   private String advice(String word, List<String> services) {

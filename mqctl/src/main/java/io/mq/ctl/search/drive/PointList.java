@@ -58,8 +58,7 @@ public record PointList(RunResult run, List<Row> rows, boolean isComplete) {
     Trial draft = choices.trial(runs, "points");
     Grid grid = Grid.of(draft);
     if (!grid.layout().hasPoints()) {
-      throw ClusterException.usage(
-          "points need sandbox: true or keeps_data: true in the cluster file.");
+      throw ClusterException.usage(Grid.NO_POINTS);
     }
     List<Move> kills = new ArrayList<>();
     for (Service service : grid.layout().targets()) {

@@ -110,13 +110,15 @@ public record Saved(
   private Map<String, String> failures(Knowledge old, BiPredicate<Site, Outcome> accepts) {
     Map<String, String> failed = new HashMap<>();
     for (Suspicion finding : old.findings.open()) {
-      for (Attempt step : finding.recipe().steps()) {
-        // Shortening may have dropped the move that an attempt is named after.
-        String place = old.ledger.tally(step.key()).map(this::place).orElseGet(step::place);
-        Stream.of(step.key(), step.follows())
-            .filter(key -> !key.isEmpty())
-            .forEach(key -> failed.put(key, place));
-      }
+      // Shortening may have dropped the move that an attempt is named after.
+      Attempt subject = finding.subject();
+      String place = old.ledger.tally(subject.key()).map(this::place).orElseGet(subject::place);
+      // The earlier steps must run again, too, but they have not failed and so are not named.
+      finding.recipe().steps().stream()
+          .flatMap(step -> Stream.of(step.key(), step.follows()))
+          .filter(key -> !key.isEmpty())
+          .forEach(key -> failed.putIfAbsent(key, place));
+      failed.put(subject.key(), place);
     }
     // These looked like another finding, but its fix need not be theirs.
     old.ledger.all().stream()

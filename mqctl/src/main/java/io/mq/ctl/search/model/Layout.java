@@ -1,7 +1,9 @@
 package io.mq.ctl.search.model;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -13,6 +15,7 @@ import java.util.Set;
  * @param hasPoints whether a supervisor or a packet switch can see points
  * @param hasOneProgram whether all nodes are started with the same command
  * @param situations those that storms can try, should the nodes turn out to elect a leader
+ * @param misfits the outages that fit no service
  */
 public record Layout(
     List<Service> services,
@@ -21,7 +24,19 @@ public record Layout(
     boolean keepsData,
     boolean hasPoints,
     boolean hasOneProgram,
-    List<Situation> situations) {
+    List<Situation> situations,
+    List<Misfit> misfits) {
+
+  /**
+   * An outage that a cluster does not allow.
+   *
+   * @param reasons at least one clause such as {@code it needs a compose file}
+   */
+  public record Misfit(Outage outage, List<String> reasons) {
+    public String sentence() {
+      return outage.word() + " does not work on this cluster: " + String.join("; ", reasons) + ".";
+    }
+  }
 
   /** What uses the system while it is broken. */
   public enum Load {
@@ -59,5 +74,16 @@ public record Layout(
   /** Returns true if the user's own commands run, which share one working directory. */
   public boolean hasTests() {
     return load != Load.WORKLOAD;
+  }
+
+  /** Returns why an outage fits no service; empty if it fits one. */
+  public Optional<Misfit> misfit(Outage outage) {
+    return misfits.stream().filter(it -> it.outage() == outage).findFirst();
+  }
+
+  /** Returns the same, but only if the user has not left the outage out of the table anyway. */
+  public Optional<Misfit> missing(Outage outage, Selection selection) {
+    boolean isChosen = targets().stream().anyMatch(it -> selection.includes(it, outage));
+    return isChosen ? misfit(outage) : Optional.empty();
   }
 }

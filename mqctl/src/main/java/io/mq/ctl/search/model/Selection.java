@@ -38,9 +38,16 @@ public record Selection(List<String> only, List<String> skip) {
   /** A pattern of points, such as {@code kill before sync *}; the fault may be empty. */
   private record Place(String fault, PointPattern pattern) {
     boolean matches(String kind, Point point) {
-      return List.of("", kind).contains(fault) && pattern.matches(point.name());
+      return allows(kind) && pattern.matches(point.name());
+    }
+
+    boolean allows(String kind) {
+      return List.of("", kind).contains(fault);
     }
   }
+
+  /** An outage of a service, in the table or at points. */
+  public record Choice(Service service, Outage outage) {}
 
   /** Returns true if a cell is chosen. */
   public boolean includes(Service service, Outage outage) {
@@ -132,16 +139,52 @@ public record Selection(List<String> only, List<String> skip) {
     return terms(only).stream().anyMatch(term -> term.fault().equals(outage.word()));
   }
 
-  /** Returns true if {@code --only} names an outage, also as that of a point. */
-  public boolean asksFor(Outage outage) {
-    return names(outage) || places(only).stream().anyMatch(it -> it.fault().equals(outage.word()));
+  /** Returns true if a fault of a service is chosen at the points that have the right names. */
+  public boolean includesAtPoints(Service service, Outage outage) {
+    List<Place> wanted = places(only);
+    return hasPoints()
+        && outage.isTriedAtPoints()
+        && !skips(service, outage)
+        && wants(service, outage.word())
+        && (wanted.isEmpty() || wanted.stream().anyMatch(it -> it.allows(outage.word())));
   }
 
-  /** Returns true if {@code --only} allows no fault but those that it names. */
-  public boolean isOnlyOfNamedFaults() {
-    return terms(only).stream().anyMatch(it -> it.service().isEmpty())
-        || (terms(only).stream().noneMatch(it -> it.fault().isEmpty())
-            && places(only).stream().noneMatch(it -> it.fault().isEmpty()));
+  /**
+   * Returns, for each value of {@code --only} that names a service or a fault, all that it may
+   * stand for. A search must try at least one of each list. What {@code --skip} takes back is left
+   * out.
+   */
+  public List<List<Choice>> demands(List<Service> services) {
+    List<Choice> all =
+        Stream.of(Outage.values())
+            .flatMap(outage -> services.stream().map(service -> new Choice(service, outage)))
+            .filter(it -> !skips(it.service(), it.outage()))
+            .toList();
+    Stream<Predicate<Choice>> ofTerms =
+        terms(only).stream()
+            .map(term ->
+                it ->
+                    term.matches(it.service(), it.outage().word())
+                        && wants(it.service(), it.outage().word()));
+    Stream<Predicate<Choice>> ofPlaces =
+        places(only).stream().map(place -> it -> place.fault().equals(it.outage().word()));
+    return Stream.concat(ofTerms, ofPlaces)
+        .map(isMeant -> all.stream().filter(isMeant).toList())
+        .filter(choices -> !choices.isEmpty())
+        .toList();
+  }
+
+  /** Returns true if {@code --only} names the storms of this very situation. */
+  public boolean names(Situation situation) {
+    return only.contains(situation.storm()) && includes(situation);
+  }
+
+  /**
+   * Returns true if {@code --only} asks for any storm, and {@code --skip} does not take it back.
+   */
+  public boolean namesStorms() {
+    return only.stream().anyMatch(Selection::isStorm)
+        && Stream.of(Situation.values()).anyMatch(this::includes);
   }
 
   /** Returns true if a trial that is chosen cannot do without tracing the files of a service. */
@@ -152,7 +195,8 @@ public record Selection(List<String> only, List<String> skip) {
             .anyMatch(it -> hasPoints() || Outage.ofTable().contains(it));
   }
 
-  private boolean choosesPoints() {
+  /** Returns true if {@code --only} asks for points, which leaves out the table. */
+  public boolean choosesPoints() {
     return only.contains(POINTS) || !places(only).isEmpty();
   }
 

@@ -130,8 +130,8 @@ final class Coverage {
   }
 
   /**
-   * Returns a sentence such as {@code Faults were tried at 21 of 23 points ...}, which counts each
-   * point once.
+   * Returns a sentence such as {@code Faults were tried at 21 of 23 points ...}, which counts no
+   * point twice. {@link Left} counts what remains.
    */
   String sentence() {
     if (rows.isEmpty()) {
@@ -139,15 +139,13 @@ final class Coverage {
     }
     long unreached = count(Standing.NOT_REACHED_AGAIN);
     long skipped = count(Standing.SKIPPED);
-    long open = count(Standing.LEFT);
-    return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s%s."
+    return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s."
         .formatted(
             count(Standing.TRIED),
             rows.size(),
             Words.count(trials, "trial"),
             unreached == 0 ? "" : "; " + unreached + " did not occur again",
-            skipped == 0 ? "" : "; " + skipped + " skipped",
-            open == 0 ? "" : "; " + open + " without a result so far");
+            skipped == 0 ? "" : "; " + skipped + " skipped");
   }
 
   /** Returns a doubt if there were too many points to count them all. */

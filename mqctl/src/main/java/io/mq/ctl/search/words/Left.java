@@ -10,10 +10,40 @@ import java.util.List;
  * What a search would still do if it were continued. It has no estimate of the time, which depends
  * on the load of the machine and on the points that later trials discover.
  *
+ * @param trials the one count of the remaining work that people see; 0 until there is a plan
  * @param atPoints how many of its trials strike at points
  * @param list its outages and storms, the findings that need more runs, and then the points
  */
-record Left(long atPoints, List<String> list) {
+record Left(long trials, long atPoints, List<String> list) {
+
+  private static final int MAX_NAMED = 6;
+
+  /** A run without faults counts, because it can add trials. */
+  static long trials(Progress progress) {
+    return progress.open().size() + (progress.needsBaseline() ? 1L : 0L);
+  }
+
+  /** Returns a blank and a sentence that names what comes next, or nothing if nothing is left. */
+  String sentence() {
+    if (list.isEmpty()) {
+      return "";
+    }
+    List<String> names =
+        list.stream()
+            .limit(MAX_NAMED)
+            .map(it -> it.equals(ofPoints(atPoints)) ? "trials at points" : it)
+            .toList();
+    boolean hasMore = list.size() > MAX_NAMED;
+    boolean needsCount = trials > 0 && (hasMore || atPoints > 0);
+    return " Left: "
+        + Words.some(names)
+        + (hasMore ? " and others" : "")
+        + (needsCount ? " (" + Words.count(trials, "trial") + " in all)." : ".");
+  }
+
+  private static String ofPoints(long trials) {
+    return Words.count(trials, "trial") + " at points";
+  }
 
   static Left of(Progress progress) {
     List<Attempt> open = progress.open();
@@ -37,11 +67,11 @@ record Left(long atPoints, List<String> list) {
       list.add("all points");
     }
     if (atPoints > 0) {
-      list.add(Words.count(atPoints, "trial") + " at points");
+      list.add(ofPoints(atPoints));
     }
     if (progress.seeksPoints() && hasPlan && progress.needsBaseline()) {
       list.add("a longer run without faults");
     }
-    return new Left(atPoints, list);
+    return new Left(hasPlan ? trials(progress) : 0, atPoints, list);
   }
 }

@@ -187,7 +187,7 @@ public final class Narrator {
     }
     if (progress.findings().stream()
         .anyMatch(it -> it.outcome().run().folder().equals(outcome.run().folder()))) {
-      return "back, but a test may have got a wrong answer";
+      return "the system came back, but a test may have got a wrong answer";
     }
     if (!outcome.notes().storms().isEmpty()) {
       Cued.Stormed storm = outcome.notes().storms().getFirst();
@@ -195,13 +195,14 @@ public final class Narrator {
           ? "no try reached its situation"
           : "ok after " + Words.count(storm.elections(), "election");
     }
+    String back = Set.copyOf(tried).size() > 1 ? "the system came back each time" : "back";
     if (tried.stream()
         .anyMatch(
             it -> progress.tally(it.key()).filter(run -> run.state().hasStruck()).isEmpty())) {
-      return "back, but a fault did not strike";
+      return back + ", but a fault did not strike";
     }
     if (tried.size() > 1 || !tried.getFirst().isCell() || !progress.layout().hasTests()) {
-      return "back";
+      return back;
     }
     boolean isUnseen = tried.getFirst().nodes().stream().allMatch(progress.topology()::isUnseen);
     return isUnseen ? "no test" : label;
@@ -222,9 +223,7 @@ public final class Narrator {
     return progress.open().stream().map(Attempt::key).collect(Collectors.toSet());
   }
 
-  /** A run without faults counts, because it can add trials. */
   private static String left(Progress progress) {
-    return Words.count(progress.open().size() + (progress.needsBaseline() ? 1 : 0), "trial")
-        + " left";
+    return Words.count(Left.trials(progress), "trial") + " left";
   }
 }

@@ -21,9 +21,10 @@ record OutageTable(List<Cell> cells, Optional<Pace> pace, long longMillis) {
     return cells.stream().map(Cell::service).distinct().toList();
   }
 
-  /** Returns the rows. Only a verbose table has those in which nothing was tried. */
+  /** Returns the rows that apply to some service. Only a verbose table has the untried ones. */
   List<Outage> outages(boolean isVerbose) {
     return cells.stream()
+        .filter(it -> !it.outcome().is(Why.NO_HTTP))
         .filter(it -> isVerbose || !it.is(Outcome.Kind.UNTRIED) || it.outcome().is(Why.STOPPED))
         .map(Cell::outage)
         .distinct()
@@ -88,7 +89,7 @@ record OutageTable(List<Cell> cells, Optional<Pace> pace, long longMillis) {
     }
     if (isVerbose) {
       cells.stream()
-          .filter(it -> it.is(Outcome.Kind.IDLE))
+          .filter(it -> it.is(Outcome.Kind.IDLE) && outages(true).contains(it.outage()))
           .map(it -> OutcomeText.label(it) + ": " + OutcomeText.reason(it.outcome()))
           .distinct()
           .forEach(lines::add);

@@ -179,7 +179,7 @@ public final class SearchResult {
       storms.sentence().ifPresent(lines::add);
       coverage.filter(Coverage::hasTried).map(Coverage::sentence).ifPresent(lines::add);
     }
-    untried.sentence(isVerbose).ifPresent(lines::add);
+    lines.addAll(untried.lines());
     lines.addAll(remarks);
     lines.addAll(failures.lines(isVerbose));
     raft.map(RaftText::coverage).ifPresent(lines::addAll);

@@ -220,7 +220,8 @@ final class Triage {
     if (proof.repeats() == 0) {
       return journal.of(finding.id()).stream()
               .anyMatch(it -> !it.isEvidence() && it.looksLike(finding))
-          ? "A new cluster has failed too, but in a way that does not rule out a sound system."
+          ? "A new cluster has failed too, but that does not confirm it, because a busy machine or"
+              + " a flaky test could have caused that failure."
           : "It did not show again on " + Words.count(proof.tries(), "new cluster") + ".";
     }
     String again = "The system has also failed on a new cluster, but ";

@@ -52,7 +52,7 @@ public final class TrialNames {
   /** Returns the name of a run that has ended, with the node and the faults that it really had. */
   static String of(Round round, Layout layout) {
     if (Set.copyOf(round.attempts()).size() != 1) {
-      return Words.count(round.attempts().size(), "trial");
+      return Words.count(round.attempts().size(), "trial") + " in one run";
     }
     Attempt attempt = round.attempts().getFirst();
     // It may have waited for whichever node came to the point.

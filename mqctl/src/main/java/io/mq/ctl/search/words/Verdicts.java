@@ -1,5 +1,6 @@
 package io.mq.ctl.search.words;
 
+import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.loop.Progress;
@@ -26,14 +27,9 @@ record Verdicts(SearchResult summary, Progress progress) {
     List<Finding> entries = new ArrayList<>();
     progress.obstacle().map(summary.triage::of).ifPresent(entries::add);
     if (!summary.isFinished) {
-      List<String> left = summary.left.list();
       entries.add(
           Finding.of(
-              "UNFINISHED",
-              Status.UNDECIDED,
-              summary.stop.ending
-                  + "."
-                  + (left.isEmpty() ? "" : " Left: " + Words.some(left) + ".")));
+              "UNFINISHED", Status.UNDECIDED, summary.stop.ending + "." + summary.left.sentence()));
     }
     List<String> waiting =
         progress.formerFailures().stream().map(Attempt::place).distinct().toList();
@@ -51,8 +47,12 @@ record Verdicts(SearchResult summary, Progress progress) {
           .ifPresent(entries::add);
     }
     summary.triage.findings.stream().filter(it -> it.accepted().isEmpty()).forEach(entries::add);
-    if (!areNotAimedAccepted() && progress.findings().stream().noneMatch(Suspicion::isProven)) {
+    boolean hasViolation = progress.findings().stream().anyMatch(Suspicion::isProven);
+    if (!areNotAimedAccepted() && !hasViolation) {
       summary.coverage.flatMap(Coverage::notAimed).ifPresent(it -> entries.add(untested(it)));
+    }
+    if (!hasViolation && !summary.hasObstacle) {
+      noKill().ifPresent(entries::add);
     }
     entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
     if (!entries.isEmpty()) {
@@ -63,6 +63,17 @@ record Verdicts(SearchResult summary, Progress progress) {
         good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
             ? ok(good.reason() + " " + summary.failures.questions())
             : good);
+  }
+
+  /** An OK would read as if the system had come back from the plainest of all outages. */
+  private Optional<Finding> noKill() {
+    return progress
+        .layout()
+        .missing(Outage.KILL, progress.known().options.selection())
+        .map(it ->
+            untested(
+                "No service was killed. A %s To search without kills, give --skip kill."
+                    .formatted(it.sentence())));
   }
 
   private static Optional<Finding> notRetried(List<String> places, String why, String advice) {

@@ -23,10 +23,12 @@ import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.support.ClusterException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -187,5 +189,108 @@ class GridTest {
                   .getMessage();
           assertTrue(message.endsWith("did you mean " + outage + "?"), message);
         });
+  }
+
+  @Test
+  void a_kill_that_the_cluster_does_not_allow_is_refused_also_beside_a_pause() {
+    Grid forgetful = grid(2, PLAIN.with(Need.SANDBOX), false);
+
+    assertEquals(
+        "kill does not work on this cluster: it needs keeps_data: true in the cluster file. Change"
+            + " that, or leave kill out.",
+        assertThrows(ClusterException.class, () -> cells(forgetful, "db:kill,db:pause", ""))
+            .getMessage());
+    assertEquals("db:pause", cells(forgetful, "db:kill,db:pause", "kill"));
+  }
+
+  /** What a cluster file may have or lack. */
+  private record Drawn(int nodes, boolean keepsData, boolean isSandboxed, boolean isOfCompose) {
+    Grid grid() {
+      Offers offers =
+          PLAIN
+              .withIf(isSandboxed, Need.SANDBOX, Need.PACKETS, Need.NAMES)
+              .withIf(keepsData, Need.DATA, Need.DISKS)
+              .withIf(isOfCompose, Need.CONTAINERS);
+      return GridTest.grid(nodes, offers, keepsData);
+    }
+
+    /** Does what a refusal advises. */
+    Drawn following(String advice) {
+      boolean needsCompose = advice.contains("a compose file");
+      return new Drawn(
+          advice.contains("more nodes") ? Math.max(2, nodes) : nodes,
+          keepsData || needsCompose || advice.contains("keeps_data: true"),
+          isSandboxed || needsCompose || advice.contains("sandbox: true"),
+          isOfCompose || needsCompose);
+    }
+  }
+
+  @Test
+  void each_named_outage_and_service_is_planned_or_the_refusal_says_what_would_allow_it() {
+    Random random = new Random(Long.getLong("seed", 1));
+    int planned = 0;
+    int mended = 0;
+    for (int round = 0; round < 3_000; round++) {
+      Drawn cluster =
+          new Drawn(1 + random.nextInt(3), random.nextBoolean(), random.nextBoolean(), false);
+      List<String> only = drawWords(random, cluster.nodes());
+      String skip = random.nextInt(4) == 0 ? "points" : "";
+      String story = cluster + " --only " + only + " --skip " + skip;
+
+      Optional<String> refusal = refusal(cluster, only, skip);
+      if (refusal.isEmpty()) {
+        for (String word : only) {
+          assertTrue(isPlanned(word, cluster.grid(), only, skip), story + " drops " + word);
+        }
+        planned++;
+      } else if (!refusal.get().matches(".*(volume of its own|at points|at the points).*")) {
+        Optional<String> next = refusal(cluster.following(refusal.get()), only, skip);
+        assertFalse(next.equals(refusal), story + " gets useless advice: " + refusal.get());
+        mended++;
+      }
+    }
+    assertTrue(planned > 300 && mended > 300, planned + " planned, " + mended + " mended");
+  }
+
+  private static List<String> drawWords(Random random, int nodes) {
+    List<String> words = new ArrayList<>();
+    for (int left = 1 + random.nextInt(3); left > 0; left--) {
+      String service = NODES.get(random.nextInt(nodes)).name();
+      String fault = Outage.values()[random.nextInt(Outage.values().length)].word();
+      words.add(
+          switch (random.nextInt(8)) {
+            case 0 -> fault + " before reply GET /";
+            case 1, 2 -> service;
+            case 3, 4 -> service + ":" + fault;
+            default -> fault;
+          });
+    }
+    return words;
+  }
+
+  private static Optional<String> refusal(Drawn cluster, List<String> only, String skip) {
+    try {
+      var _ = cluster.grid().check(new Selection(only, words(skip)));
+      return Optional.empty();
+    } catch (ClusterException e) {
+      return Optional.of(e.getMessage());
+    }
+  }
+
+  /** Asks the table of a new search, and the selection about some points that it may meet. */
+  private static boolean isPlanned(String word, Grid grid, List<String> only, String skip) {
+    Selection selection = grid.check(new Selection(only, words(skip)));
+    List<String> trials =
+        new ArrayList<>(List.of(cells(grid, String.join(",", only), skip).split(" ")));
+    Point reply = Point.named("reply GET /");
+    for (Service service : grid.layout().targets()) {
+      service.fits().stream()
+          .filter(it -> selection.hasPoints() && grid.layout().hasPoints())
+          .filter(it -> it.word().matches("kill|restart|pause|reset|power-loss|disk-.*"))
+          .filter(it -> selection.includes(service, it, reply))
+          .forEach(it -> trials.add(service.cell(it)));
+    }
+    String name = word.split(" ", 2)[0];
+    return trials.stream().anyMatch(it -> (":" + it + ":").contains(":" + name + ":"));
   }
 }

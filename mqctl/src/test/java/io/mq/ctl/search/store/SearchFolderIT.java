@@ -353,9 +353,7 @@ class SearchFolderIT {
         search.verdict());
     String screen = String.join("\n", search.result().lines(false));
     assertTrue(
-        screen.contains(
-            "at 13 of 17 points (single requests or file operations), in 16 trials; 4 without a"
-                + " result so far."),
+        screen.contains("at 13 of 17 points (single requests or file operations), in 16 trials."),
         screen);
     assertTrue(search.call(HOURS).progress().isFinished());
     for (SimulatedSearch.Running each : search.jobs) {
@@ -371,9 +369,7 @@ class SearchFolderIT {
 
     String screen = String.join("\n", search.result().lines(false));
     assertTrue(
-        screen.contains(
-            "at 1 of 15 points (single requests or file operations), in 3 trials; 14 without a"
-                + " result so far."),
+        screen.contains("at 1 of 15 points (single requests or file operations), in 3 trials."),
         screen);
     assertTrue(search.call(HOURS).progress().isFinished());
     assertEquals(List.of("n1", "back in 1 s (12)", "back in 1 s"), Stories.column(search, 0));

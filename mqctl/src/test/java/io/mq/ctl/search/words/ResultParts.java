@@ -17,7 +17,7 @@ public record ResultParts(SearchResult result) {
   }
 
   public String notTried() {
-    return result.untried.sentence(true).orElse("");
+    return String.join("\n", result.untried.lines());
   }
 
   public List<String> blindSpots() {
