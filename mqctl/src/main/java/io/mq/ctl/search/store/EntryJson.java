@@ -54,7 +54,8 @@ public final class EntryJson {
       boolean keepsData,
       boolean hasPoints,
       boolean hasOneProgram,
-      List<Situation> situations) {}
+      List<Situation> situations,
+      List<Layout.Misfit> misfits) {}
 
   private EntryJson() {}
 
@@ -132,7 +133,8 @@ public final class EntryJson {
         shape.keepsData(),
         shape.hasPoints(),
         shape.hasOneProgram(),
-        shape.situations());
+        shape.situations(),
+        shape.misfits());
   }
 
   private static Entry.Ran run(JsonObject json) throws JsonException {

@@ -195,7 +195,7 @@ public final class SearchResult {
       coverage.filter(Coverage::hasTried).map(Coverage::sentence).ifPresent(lines::add);
     }
     if (shard.isWhole()) {
-      untried.sentence(isVerbose).ifPresent(lines::add);
+      lines.addAll(untried.lines());
     }
     lines.addAll(remarks);
     lines.addAll(failures.lines(isVerbose));
