@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A stand-in for a real system: its services, what its steps cost, the points that it reaches, and
@@ -125,6 +126,10 @@ public final class Model {
   Topology topology = Topology.UNKNOWN;
   boolean elects;
   boolean failsOver = true;
+
+  /** Names one occurrence of a point at work, if requests have ids that may show in their names. */
+  Optional<Function<Spot, String>> naming = Optional.empty();
+
   Trigger trigger = (_, _, _) -> false;
   Effect effect = Effect.DAMAGE;
   long effectMillis;
@@ -177,6 +182,10 @@ public final class Model {
       spots.add(new Spot(List.of(nodes.split(" ")), point, occasion, periodMillis));
     }
     return this;
+  }
+
+  String nextName(Spot spot) {
+    return naming.map(it -> it.apply(spot)).orElse(spot.point().name());
   }
 
   Model with(Consumer<Model> change) {

@@ -34,7 +34,8 @@ final class Recount {
           "It has shown (?:once, in one try|in the only try|in (\\d+) of (\\d+) tries)");
 
   private static final Pattern POINTS =
-      Pattern.compile("tried at (\\d+) of (\\d+) points \\(.*?\\), in [\\d,]+ trials?([^.]*)[.]");
+      Pattern.compile(
+          "tried at (\\d+) of (?:at least )?(\\d+) points \\(.*?\\), in [\\d,]+ trials?([^.]*)[.]");
 
   private final SimulatedSearch search;
   private final SearchResult result;
@@ -154,7 +155,7 @@ final class Recount {
             .map(FaultBegun::point)
             .collect(Collectors.toSet());
     for (Progress.Place place : search.progress().places()) {
-      PointPattern pattern = new PointPattern(place.point().point().name());
+      PointPattern pattern = PointPattern.exactly(place.point().point().name());
       assertTrue(
           !place.wasTried() || struck.stream().anyMatch(pattern::matches), place.point().key());
     }

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** A cluster of a model. It answers a script as a run and its rules would, in virtual time. */
 final class SimulatedCluster {
@@ -217,7 +218,7 @@ final class SimulatedCluster {
 
     private void await(int index, Move move, List<String> nodes) {
       Move.Aim aim = move.aim().orElseThrow();
-      PointPattern pattern = new PointPattern(aim.point());
+      PointPattern pattern = aim.pattern();
       long from = Math.max(now, clearedAt);
       long first = from + aim.withinMillis();
       Optional<Spot> winner = Optional.empty();
@@ -226,12 +227,12 @@ final class SimulatedCluster {
       boolean hasFetched =
           move.nodes().equals(Move.SAME) && previous.filter(Hit::isCatchingUp).isPresent();
       for (Spot spot : model.spots) {
-        if ((hasFetched ? 0 : spot.point().unsyncedBytes()) < aim.unsyncedBytes()
-            || !pattern.matches(spot.point().name())) {
+        if ((hasFetched ? 0 : spot.point().unsyncedBytes()) < aim.unsyncedBytes()) {
           continue;
         }
         for (String node : spot.nodes()) {
-          long time = nodes.contains(node) ? nextTime(spot, node, aim.times()) : NEVER;
+          long time =
+              nodes.contains(node) ? nextMatch(spot, node, pattern, aim.times(), first) : NEVER;
           if (time < first) {
             first = time;
             winner = Optional.of(spot);
@@ -249,6 +250,19 @@ final class SimulatedCluster {
         same = List.of();
         missed.add(new FaultMissed(nanos(), index, true, "the point did not come"));
       }
+    }
+
+    /** Returns when a spot matches for a given time, unless that is after a limit. */
+    private long nextMatch(Spot spot, String node, PointPattern pattern, int times, long limit) {
+      if (model.naming.isEmpty()) {
+        return pattern.matches(spot.point().name()) ? nextTime(spot, node, times) : NEVER;
+      }
+      return LongStream.iterate(
+              nextTime(spot, node, 1), time -> time < limit, time -> time + spot.periodMillis())
+          .filter(_ -> pattern.matches(model.nextName(spot)))
+          .skip(times - 1L)
+          .findFirst()
+          .orElse(NEVER);
     }
 
     private long nextTime(Spot spot, String node, int times) {
@@ -275,7 +289,7 @@ final class SimulatedCluster {
     }
 
     private void strike(int index, Move move, List<String> nodes, Optional<Spot> spot) {
-      String point = spot.map(it -> it.point().name()).orElse("");
+      String point = spot.map(model::nextName).orElse("");
       timesOfLast++;
       if (begun.isEmpty() || begun.getLast().index() != index) {
         timesOfLast = 1;
@@ -376,7 +390,11 @@ final class SimulatedCluster {
         }
       } else if (spot.occasion() == Occasion.WORK) {
         long first = nextTime(spot, node, 1);
-        if (first <= end) {
+        if (model.naming.isPresent()) {
+          for (long time = first; time <= end; time += spot.periodMillis()) {
+            see(spot, node, time, 1, time);
+          }
+        } else if (first <= end) {
           long count = 1 + (end - first) / spot.periodMillis();
           see(spot, node, first, count, first + (count - 1) * spot.periodMillis());
         }
@@ -384,12 +402,13 @@ final class SimulatedCluster {
     }
 
     private void see(Spot spot, String node, long first, long count, long last) {
+      String name = model.nextName(spot);
       points.merge(
-          node + starts.get(node) + spot.occasion() + spot.point().name(),
+          node + starts.get(node) + spot.occasion() + name,
           new PointReached(
               (first - start) * 1_000_000,
               node,
-              spot.point(),
+              spot.point().renamed(name),
               count,
               (last - start) * 1_000_000,
               count > 1 ? spot.periodMillis() : 0,

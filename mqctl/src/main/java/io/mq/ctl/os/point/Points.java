@@ -55,6 +55,7 @@ public final class Points {
   private final List<Count> earlier = new ArrayList<>();
   private final Set<String> starting = new HashSet<>();
   private final FileKinds kinds = new FileKinds();
+  private final RouteLimit routes = new RouteLimit();
   private boolean seesMessages;
   private volatile boolean isCounting;
   private boolean isComplete = true;
@@ -66,6 +67,7 @@ public final class Points {
     earlier.clear();
     starting.clear();
     sizes.clear();
+    routes.clear();
     isComplete = true;
     isCounting = true;
   }
@@ -144,7 +146,8 @@ public final class Points {
     return Optional.empty();
   }
 
-  private synchronized void add(String node, Point point) {
+  private synchronized void add(String node, Point reached) {
+    Point point = reached.kind() == Point.Kind.MESSAGE ? routes.limited(reached) : reached;
     if (point.kind() == Point.Kind.MESSAGE && starting.remove(node)) {
       var _ = countAnew(node);
     }

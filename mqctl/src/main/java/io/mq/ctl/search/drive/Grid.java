@@ -18,7 +18,6 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.SupportedFaults;
 import io.mq.ctl.checker.workload.Availability;
-import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Selection;
@@ -264,7 +263,7 @@ public record Grid(Layout layout, Traits traits) {
             move.aim()
                 .map(it ->
                     new Cue.Aim(
-                        new PointPattern(it.point()),
+                        it.pattern(),
                         it.times(),
                         it.unsyncedBytes(),
                         OptionalLong.of(it.withinMillis()),

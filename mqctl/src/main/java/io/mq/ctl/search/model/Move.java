@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.os.point.Point;
+import io.mq.ctl.os.point.PointPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,11 @@ public record Move(
       String point, int times, int unsyncedBytes, long withinMillis, FaultVariant manner) {
 
     private static final long MAX_EXTRA_MILLIS = 15_000;
+
+    /** Returns what a fault waits for. Another route or table is another point. */
+    public PointPattern pattern() {
+      return PointPattern.exactly(point);
+    }
 
     /** Waits longer, and for less data, since the amount differs from run to run. */
     public Aim relaxed() {

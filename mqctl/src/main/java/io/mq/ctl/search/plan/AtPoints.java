@@ -100,6 +100,13 @@ record AtPoints(Knowledge known, Plan plan) {
         .toList();
   }
 
+  /** Returns true if a fault that fits a point, and is chosen, is left to a similar point. */
+  boolean leavesOutFaults(KnownPoint point) {
+    return outages(point).stream()
+        .filter(outage -> plan.attempt(point.key() + "|" + outage.word()).isEmpty())
+        .anyMatch(outage -> !usable(chosen(point, outage, false), outage).isEmpty());
+  }
+
   private boolean wantsSecondPass(Slot slot) {
     return slot.hasSecondForm()
         && (plan.samples().wantsSecondPass(slot.point(), slot.outage())

@@ -106,6 +106,12 @@ public final class Plan implements Judge.Intent {
     return samples.isInTree(point) && !isOfDependency(point);
   }
 
+  /** Returns true if a chosen fault is left out at some message, because it is tried at another. */
+  public boolean samplesMessages() {
+    AtPoints aimed = new AtPoints(known, this);
+    return catalog.all().stream().anyMatch(it -> !it.isOfFile() && aimed.leavesOutFaults(it));
+  }
+
   /** Returns true if only nodes whose files are spared have reached a point. */
   boolean isOfDependency(KnownPoint point) {
     return point.nodes().stream().allMatch(this::sparesFiles);

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.events.Cued.PointReached;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
+import io.mq.ctl.os.point.MessageName;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
 import io.mq.ctl.search.judge.Round;
@@ -86,6 +87,13 @@ public final class PointCatalog {
 
   public Collection<KnownPoint> all() {
     return Collections.unmodifiableCollection(points.values());
+  }
+
+  /** Returns true if a fault at a point hits only one of several requests or calls. */
+  public boolean standsForSeveral(KnownPoint point) {
+    return point.isOfFile()
+        ? folded.containsValue(point.key())
+        : MessageName.isShared(point.point().name());
   }
 
   /**
@@ -304,7 +312,7 @@ public final class PointCatalog {
   /** Leaves out what only the final reads have reached, because no fault strikes during them. */
   private List<PointReached> reached(Result run) {
     isCutOff |= run.sights().isCutOff();
-    return run.sights().points().stream()
+    return RouteIds.fold(run, points.values()).stream()
         .filter(each -> layout.targets().stream().anyMatch(it -> it.node().equals(each.node())))
         .filter(each -> each.time() <= run.sights().loadEndNanos())
         .sorted(Comparator.comparingLong(PointReached::time))

@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.model.FaultVariant;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
@@ -191,6 +192,14 @@ final class Samples {
     return trees.containsKey(point.key());
   }
 
+  /** A route with an id that was taken for a word never comes again, and so can stand for none. */
+  private boolean isLostMessage(KnownPoint point, Outage outage) {
+    return !point.isOfFile()
+        && !known.ledger.struckPoints().contains(point.key())
+        && Stream.of(outage, Outage.KILL, Outage.RESET)
+            .anyMatch(it -> known.ledger.is(point.key() + "|" + it.word(), Ledger.State.MISSED));
+  }
+
   /** Returns true if a point is the one of its group at which an outage is tried. */
   private boolean stands(KnownPoint point, Outage outage, Map<String, List<KnownPoint>> groups) {
     List<KnownPoint> group = groups.getOrDefault(point.key(), List.of(point));
@@ -201,8 +210,9 @@ final class Samples {
                 group.stream()
                     .filter(it -> outage.fits(it.point()))
                     .min(
-                        Comparator.comparing(
-                            it -> known.ledger.runs(it.key() + "|" + outage.word()) == 0))
+                        Comparator.comparing((KnownPoint it) -> isLostMessage(it, outage))
+                            .thenComparing(
+                                it -> known.ledger.runs(it.key() + "|" + outage.word()) == 0))
                     .map(KnownPoint::key)
                     .orElse(""))
         .equals(point.key());

@@ -1,7 +1,6 @@
 package io.mq.ctl.search.store;
 
 import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.search.judge.Baseline;
 import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
@@ -27,7 +26,7 @@ final class OldSearch {
   private static final Pattern KEY_AT_POINT =
       Pattern.compile("^[^: ]*:(?<point>.*?)([|]start|[|]long)?[|](?<outage>[a-z-]+)([|].*)?$");
 
-  /** The format of 0.12.0, which differs from today's only in its moves. */
+  /** The format of 0.12.0, which differs from today's only in its moves and the names of points. */
   private static final int OF_0_12 = 4;
 
   private OldSearch() {}
@@ -41,21 +40,21 @@ final class OldSearch {
       state = Json.parse(text.replace(start.substring(1, start.length() - 1), "mqctl "));
     }
     if (!state.has("format")) {
-      return FirstFormat.read(state, layout);
+      return MergedPoints.reopen(
+          Json.parse(Json.write(Json.fields(FirstFormat.read(state, layout)))));
     }
     JsonObject search = state.object("search");
     OldMoves.convertAll(search.fields());
     if (state.number("format") == OF_0_12) {
-      return search.as(Saved.class);
+      return MergedPoints.reopen(search);
     }
     search.fields().putIfAbsent("observations", Map.of());
     addNotes(search.fields());
     convertOddities(search.object("oddities"));
-    reopenPoints(search);
     if (search.has("outdated")) {
       addPlaces(search.object("outdated"));
     }
-    return search.as(Saved.class);
+    return MergedPoints.reopen(search);
   }
 
   /** Of the attempts that had failed before a change, only the keys were saved. */
@@ -67,20 +66,6 @@ final class OldSearch {
           KEY_AT_POINT.matcher(Attempt.firstKey(key)).replaceFirst("${outage} before ${point}"));
     }
     outdated.fields().put("places", places);
-  }
-
-  /**
-   * A message without a command may have run a prepared statement, which has a name of its own
-   * today. A fault at the old name would miss it, and only a run without faults finds the new one.
-   */
-  private static void reopenPoints(JsonObject search) throws JsonException {
-    JsonObject calm = search.object("calm");
-    for (JsonObject known : search.object("catalog").objects("points")) {
-      if (known.object("point").text("name").matches("(request|reply) on [0-9]+ .*")
-          && calm.number("nextMillis") == 0) {
-        calm.fields().put("nextMillis", Baseline.MINUTE_MILLIS);
-      }
-    }
   }
 
   /** Up to 0.8.0, the run of an outcome had no notes. Outcomes lie in many parts of the state. */

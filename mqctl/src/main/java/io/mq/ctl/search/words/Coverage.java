@@ -140,14 +140,33 @@ final class Coverage {
     long unreached = count(Standing.NOT_REACHED_AGAIN);
     long skipped = count(Standing.SKIPPED);
     long open = count(Standing.LEFT);
-    return "Faults were tried at %d of %d points (single requests or file operations), in %s%s%s%s."
+    return "Faults were tried at %d of %s%d points (single requests or file operations), in %s%s%s%s.%s"
         .formatted(
             count(Standing.TRIED),
+            samples() == 0 ? "" : "at least ",
             rows.size(),
             Words.count(trials, "trial"),
             unreached == 0 ? "" : "; " + unreached + " did not occur again",
             skipped == 0 ? "" : "; " + skipped + " skipped",
-            open == 0 ? "" : "; " + open + " without a result so far");
+            open == 0 ? "" : "; " + open + " without a result so far",
+            aboutSamples());
+  }
+
+  /** Returns how many of the points that were tried stand for several requests or calls. */
+  private long samples() {
+    return rows.stream()
+        .filter(row -> row.standing() == Standing.TRIED)
+        .filter(row -> progress.plan().catalog.standsForSeveral(row.place().point()))
+        .count();
+  }
+
+  private String aboutSamples() {
+    String shared =
+        " At %d of them, each fault hit only a sample of the requests or calls that share the point."
+            .formatted(samples());
+    String similar =
+        " Some faults were tried at only a sample of similar requests; --deep tries them at all.";
+    return (samples() == 0 ? "" : shared) + (progress.plan().samplesMessages() ? similar : "");
   }
 
   /** Returns a doubt if there were too many points to count them all. */
@@ -184,6 +203,8 @@ final class Coverage {
         (long) rows.size(),
         "tried",
         count(Standing.TRIED),
+        "sampled",
+        samples(),
         "not_reached_again",
         count(Standing.NOT_REACHED_AGAIN),
         "skipped",

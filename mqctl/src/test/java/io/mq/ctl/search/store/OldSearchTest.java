@@ -71,7 +71,9 @@ class OldSearchTest {
   @Test
   void a_search_that_could_not_name_a_message_looks_for_its_points_again() throws IOException {
     assertTrue(looksForPointsAgain("reply on 5432"), "it may have been a prepared INSERT");
-    assertFalse(looksForPointsAgain("reply POST /transfers on 7401"));
+    assertTrue(looksForPointsAgain("reply POST /transfers on 7401"), "its route may go on");
+    assertTrue(looksForPointsAgain("reply INSERT on 5432"), "it may have had several tables");
+    assertFalse(looksForPointsAgain("reply SET on 6379"));
   }
 
   @Test

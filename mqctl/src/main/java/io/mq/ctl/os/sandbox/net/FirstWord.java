@@ -8,12 +8,7 @@ import java.util.regex.Pattern;
 final class FirstWord {
 
   /** No more of a request is looked at. */
-  static final int MAX_BYTES = 128;
-
-  /** The method, and the path up to its first part that is more than a prefix or a version. */
-  private static final Pattern HTTP =
-      Pattern.compile(
-          "(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS) ((?:/(?:api|v[0-9]+)(?=/))*)(/[^/?\\s]*)");
+  static final int MAX_BYTES = 384;
 
   /** A line of text, or a command of Redis. */
   private static final Pattern WORD =
@@ -31,12 +26,12 @@ final class FirstWord {
     return INTERIM.matcher(start).lookingAt() && !start.contains("\r\n\r\nHTTP/");
   }
 
-  /** Returns a text such as {@code POST /orders}, or an empty one. */
+  /** Returns a text such as {@code POST /orders/#/charge} or {@code SET}, or an empty one. */
   static String of(String start) {
-    Matcher http = HTTP.matcher(start);
-    if (http.lookingAt()) {
-      return http.group(1) + " " + http.group(2) + StableText.of(http.group(3));
-    }
+    return HttpRoute.of(start).orElseGet(() -> command(start));
+  }
+
+  private static String command(String start) {
     Matcher word = WORD.matcher(start);
     return word.lookingAt() ? StableText.of(word.group(1)) : "";
   }

@@ -2,6 +2,7 @@ package io.mq.ctl.os.sandbox.net;
 
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.Points;
+import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.os.point.Trap;
 import io.mq.ctl.os.sandbox.sql.Request;
 import io.mq.shared.id.NodeId;
@@ -29,6 +30,7 @@ final class MessagePoints {
 
   private static final int MAX_FLOWS = 20_000;
   private static final int MAX_PORTS = 10_000;
+  private static final int MAX_SQL_CHARS = 200;
 
   /** TCP sends again what is dropped beyond this. */
   private static final int MAX_HELD = 1_000;
@@ -172,7 +174,7 @@ final class MessagePoints {
     flow.wasRequest = Optional.of(isRequest);
     if (isRequest && !continues) {
       flow.word =
-          sql.map(Request::word)
+          sql.map(it -> StableText.of(it.word(), MAX_SQL_CHARS))
               .orElseGet(() -> FirstWord.of(packet.dataAsText(FirstWord.MAX_BYTES)));
     }
     if (from.equals(NodeId.CLIENT)) {

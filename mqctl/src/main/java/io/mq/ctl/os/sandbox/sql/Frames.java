@@ -7,10 +7,11 @@ import java.util.function.ToLongFunction;
 /** Cuts one direction of a connection into messages whose headers tell their lengths. */
 final class Frames {
 
-  /** No more of a message is kept. It has room for a name, a comment and a first word. */
-  static final int MAX_HEAD = 512;
+  /** No more of a request is kept. Its table may come after a comment and many columns. */
+  static final int STATEMENT_BYTES = 4_096;
 
   private final int headerBytes;
+  private final int headBytes;
   private final ToLongFunction<String> lengths;
   private final StringBuilder head = new StringBuilder();
 
@@ -33,10 +34,12 @@ final class Frames {
   /**
    * Creates a reader that stands before a message.
    *
+   * @param headBytes no more of a message is kept
    * @param lengths returns the length of a message with its header, or 0 if that header is invalid
    */
-  Frames(int headerBytes, ToLongFunction<String> lengths) {
+  Frames(int headerBytes, int headBytes, ToLongFunction<String> lengths) {
     this.headerBytes = headerBytes;
+    this.headBytes = headBytes;
     this.lengths = lengths;
   }
 
@@ -45,7 +48,7 @@ final class Frames {
     hasOtherSideSpoken = true;
   }
 
-  /** Returns the first {@link #MAX_HEAD} bytes of each message for which they have now come. */
+  /** Returns the head of each message for which it has now come. */
   List<String> add(Segment segment) {
     String data = segment.data();
     int at = hasBegun ? next - segment.sequence() : 0;
@@ -90,6 +93,6 @@ final class Frames {
   }
 
   private int wantedBytes() {
-    return length == 0 ? headerBytes : (int) Math.min(length, MAX_HEAD);
+    return length == 0 ? headerBytes : (int) Math.min(length, headBytes);
   }
 }

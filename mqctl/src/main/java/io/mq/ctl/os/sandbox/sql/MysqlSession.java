@@ -1,6 +1,7 @@
 package io.mq.ctl.os.sandbox.sql;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -42,14 +43,19 @@ final class MysqlSession implements SqlSession {
   /** With this number, a client of MariaDB runs a statement without waiting for its real one. */
   private static final String LAST_PREPARED = "\377\377\377\377";
 
+  /** Enough to tell any other reply from COM_STMT_PREPARE_OK. */
+  private static final int REPLY_BYTES = 64;
+
   private static final int MAX_PREPARING = 100;
 
   private final Statements statements;
-  private final Frames requests = new Frames(HEADER_BYTES, MysqlSession::length);
-  private final Frames replies = new Frames(HEADER_BYTES, MysqlSession::length);
+  private final Frames requests =
+      new Frames(HEADER_BYTES, Frames.STATEMENT_BYTES, MysqlSession::length);
+  private final Frames replies = new Frames(HEADER_BYTES, REPLY_BYTES, MysqlSession::length);
+  private final Transaction transaction = new Transaction();
 
-  /** The words of the statements whose numbers are still to come. */
-  private final Deque<String> preparing = new ArrayDeque<>();
+  /** The statements whose numbers are still to come. */
+  private final Deque<Statement> preparing = new ArrayDeque<>();
 
   private boolean hasCapabilities;
   private boolean isUnreadable;
@@ -87,36 +93,34 @@ final class MysqlSession implements SqlSession {
       isUnreadable = (capabilities & UNREADABLE) != 0;
       return Request.UNNAMED;
     }
-    String run = "";
+    List<Statement> run = new ArrayList<>();
     int closes = 0;
     for (String message : messages) {
       if (!begins(message, 0)) {
         continue;
       }
-      String word = "";
       switch (message.charAt(HEADER_BYTES)) {
         case COM_QUERY -> {
           int skipped = message.startsWith(NO_ATTRIBUTES, BODY_AT) ? NO_ATTRIBUTES.length() : 0;
-          word = Statements.firstWord(message.substring(BODY_AT + skipped));
+          run.add(Statement.of(message.substring(BODY_AT + skipped)));
         }
-        case COM_STMT_PREPARE -> prepare(Statements.firstWord(message.substring(BODY_AT)));
+        case COM_STMT_PREPARE -> prepare(Statement.of(message.substring(BODY_AT)));
         case COM_STMT_EXECUTE, COM_STMT_BULK_EXECUTE, COM_STMT_SEND_LONG_DATA, COM_STMT_FETCH ->
-            word = statements.get(this, statement(message));
+            run.add(statements.get(this, statement(message)));
         case COM_STMT_CLOSE -> {
           closes++;
           statements.remove(this, statement(message));
         }
         default -> {}
       }
-      run = run.isEmpty() ? word : run;
     }
-    return new Request(run, closes == 0 || closes < messages.size());
+    return new Request(transaction.run(run), closes == 0 || closes < messages.size());
   }
 
-  private void prepare(String word) {
-    statements.put(this, LAST_PREPARED, word);
+  private void prepare(Statement statement) {
+    statements.put(this, LAST_PREPARED, statement);
     if (preparing.size() < MAX_PREPARING) {
-      preparing.addLast(word);
+      preparing.addLast(statement);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.mq.ctl.os.sandbox.sql;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * Reads the messages of a client in version 3 of PostgreSQL's protocol. Parse gives a statement a
  * name, Bind makes a portal of it, and Execute runs the portal. The empty name is one like any
@@ -22,7 +25,9 @@ final class PostgresSession implements SqlSession {
   private static final String PORTAL = "P";
 
   private final Statements statements;
-  private final Frames requests = new Frames(HEADER_BYTES, PostgresSession::length);
+  private final Frames requests =
+      new Frames(HEADER_BYTES, Frames.STATEMENT_BYTES, PostgresSession::length);
+  private final Transaction transaction = new Transaction();
 
   PostgresSession(Statements statements) {
     this.statements = statements;
@@ -52,37 +57,37 @@ final class PostgresSession implements SqlSession {
     return number;
   }
 
-  /** A driver may send several statements at once. The first one that has a word gives the name. */
   @Override
   public Request ask(Segment segment) {
-    String parsed = "";
-    String run = "";
+    Statement parsed = Statement.OTHER;
+    List<Statement> run = new ArrayList<>();
     boolean awaitsReply = false;
     for (String message : requests.add(segment)) {
       char type = message.charAt(0);
       String[] texts = message.substring(HEADER_BYTES).split("\0", 3);
       String second = texts.length > 1 ? texts[1] : "";
-      String word = "";
       switch (type) {
-        case 'Q' -> word = Statements.firstWord(texts[0]);
+        case 'Q' -> run.add(Statement.of(texts[0]));
         case 'P' -> {
-          parsed = Statements.firstWord(second);
+          parsed = Statement.of(second);
           statements.put(this, STATEMENT + texts[0], parsed);
         }
         case 'B' -> {
-          word = statements.get(this, STATEMENT + second);
-          statements.put(this, PORTAL + texts[0], word);
+          run.add(statements.get(this, STATEMENT + second));
+          statements.put(this, PORTAL + texts[0], run.getLast());
         }
-        case 'E' -> word = statements.get(this, PORTAL + texts[0]);
+        case 'E' -> run.add(statements.get(this, PORTAL + texts[0]));
         case 'C' -> statements.remove(this, texts[0]);
         case 'S', 'H' -> awaitsReply = true;
         default -> {}
       }
-      run = run.isEmpty() ? word : run;
     }
     // A statement that is only prepared names the request if the client sends on without waiting
     // (no Sync or Flush): it is then about to run it, in a later segment.
-    return Request.of(run.isEmpty() && !awaitsReply ? parsed : run);
+    if (run.isEmpty() && !awaitsReply) {
+      run.add(parsed);
+    }
+    return Request.of(transaction.run(run));
   }
 
   @Override

@@ -3,8 +3,8 @@ package io.mq.ctl.os.sandbox.sql;
 /**
  * What a segment of a client asks for.
  *
- * @param word such as {@code INSERT}; empty unless it runs one of the usual statements. Preparing
- *     one does not count, because losing that reply repeats no work
+ * @param word such as {@code INSERT orders}; empty unless it runs one of the usual statements.
+ *     Preparing one does not count, because losing that reply repeats no work
  * @param isAnswered false if the server sends no reply, so that the client's next segment begins
  *     another request
  */

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.sandbox.net;
 
+import static io.mq.ctl.os.sandbox.net.Traffic.pg;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -7,11 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.os.point.Points;
 import io.mq.ctl.os.point.Trap;
-import io.mq.shared.id.NodeId;
+import io.mq.ctl.os.sandbox.net.Traffic.Connection;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.foreign.MemorySegment;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,37 +20,33 @@ import org.junit.jupiter.api.Test;
 /** The names of requests to databases, from recorded and from made-up segments. */
 class MessagePointsTest {
 
-  private static final NodeId DB = new NodeId(1);
-  private static final NodeId APP = new NodeId(2);
-  private static final int DB_PORT = 5000;
-
   private static final String SYNC = pg('S', "");
   private static final String READY = pg('Z', "I");
   private static final String RUN_S_1 =
       pg('B', "\0S_1\0\0\0\0\0\0\0") + pg('E', "\0\0\0\0\0") + SYNC;
   private static final String MYSQL_OK = mysql(1, "\0\0\0\2\0\0\0");
 
-  private final Points points = new Points();
-  private final MessagePoints messages = new MessagePoints(points, new NoWire(), _ -> false);
-  private int lastPort = 40_000;
+  private final Traffic traffic = new Traffic(5000);
+  private final Points points = traffic.points;
 
   @Test
   void a_statement_keeps_its_name_when_the_postgresql_driver_stops_sending_its_text()
       throws IOException {
     points.count();
-    new Connection().replay(recording("postgresql.txt"));
+    traffic.connect().replay(recording("postgresql.txt"));
 
     // The unnamed ones ask for TLS, log in, create the table and say goodbye.
-    assertEquals(Map.of("", 4L, "INSERT", 7L, "BEGIN", 2L, "SELECT", 2L, "COMMIT", 2L), requests());
+    assertEquals(
+        Map.of("", 4L, "INSERT t", 7L, "BEGIN t", 2L, "SELECT t", 2L, "COMMIT", 2L), requests());
   }
 
   @Test
   void mariadb_runs_a_statement_by_the_number_that_the_server_gave_it() throws IOException {
     points.count();
-    new Connection().replay(recording("mariadb.txt"));
+    traffic.connect().replay(recording("mariadb.txt"));
 
     // Closing a statement gets no reply, and so must not hide the request that follows it.
-    assertEquals(Map.of("", 8L, "INSERT", 2L, "SELECT", 2L), requests());
+    assertEquals(Map.of("", 8L, "INSERT t", 2L, "SELECT t", 2L), requests());
   }
 
   @Test
@@ -65,7 +60,7 @@ class MessagePointsTest {
 
     assertFalse(connection.ask(RUN_S_1));
     assertTrue(connection.answer(READY));
-    assertEquals("reply INSERT on 5000 to n2", trap.state().strike().orElseThrow().point());
+    assertEquals("reply INSERT t on 5000 to n2", trap.state().strike().orElseThrow().point());
   }
 
   @Test
@@ -81,7 +76,7 @@ class MessagePointsTest {
     other.exchange(pg('C', "SS_1\0") + RUN_S_1, READY);
     other.exchange(pg('Q', "commit;\0"), READY);
 
-    assertEquals(Map.of("", 3L, "INSERT", 1L, "DELETE", 1L, "COMMIT", 1L), requests());
+    assertEquals(Map.of("", 3L, "INSERT t", 1L, "DELETE t", 1L, "COMMIT t", 1L), requests());
   }
 
   @Test
@@ -98,7 +93,7 @@ class MessagePointsTest {
     connection.exchange(request.substring(cut), READY);
     connection.exchange(RUN_S_1, READY);
 
-    assertEquals(Map.of("UPDATE", 2L), requests());
+    assertEquals(Map.of("UPDATE t", 2L), requests());
   }
 
   @Test
@@ -132,7 +127,7 @@ class MessagePointsTest {
   @Test
   void mysql_statements_are_matched_with_their_numbers_in_order_even_if_one_fails()
       throws IOException {
-    Connection connection = new Connection();
+    Connection connection = traffic.connect();
     connection.replay(recording("mariadb.txt").subList(0, 3));
     points.count();
     connection.exchange(
@@ -143,15 +138,66 @@ class MessagePointsTest {
     connection.exchange(mysql(0, "\27\7\0\0\0\0\1\0\0\0"), MYSQL_OK);
     connection.exchange(mysql(0, "\3\0\1commit"), MYSQL_OK);
 
-    assertEquals(Map.of("UPDATE", 2L, "COMMIT", 1L), requests());
+    assertEquals(Map.of("UPDATE t", 2L, "COMMIT t", 1L), requests());
+  }
+
+  @Test
+  void a_statement_is_named_by_its_command_and_its_table_whatever_else_it_says() {
+    Map.ofEntries(
+            Map.entry(
+                "INSERT IGNORE INTO `shop`.`Orders`(id) SELECT id FROM carts", "INSERT Orders"),
+            Map.entry("delete /* from x */ from only events_2027 where a = 'b'", "DELETE events_#"),
+            Map.entry("UPDATE \"order items\" SET n = 1", "UPDATE order_items"),
+            Map.entry("SELECT 'from x', extract(day FROM due) FROM bills b", "SELECT bills"),
+            Map.entry("SELECT count(*) FROM (SELECT 1 FROM jobs) j", "SELECT jobs"),
+            Map.entry("SELECT " + "a.column, ".repeat(300) + "1 FROM wide a", "SELECT wide"),
+            Map.entry("SELECT pg_catalog.pg_advisory_lock(7)", "SELECT pg_advisory_lock"),
+            Map.entry("SELECT 1", "SELECT"),
+            Map.entry("CALL shop.charge(7)", "CALL charge"),
+            Map.entry("WITH j AS (SELECT 1 FROM a FOR UPDATE) UPDATE jobs SET n = 1", "WITH jobs"),
+            Map.entry("START TRANSACTION", "BEGIN"),
+            Map.entry("INSERT INTO", "INSERT"))
+        .forEach((sql, name) ->
+            assertEquals(
+                "reply " + name + " on 5432 to n2", Traffic.nameOfSqlReply(List.of(sql)), sql));
+  }
+
+  @Test
+  void a_commit_is_named_by_the_tables_that_its_own_transaction_has_changed() {
+    List<String> statements =
+        List.of(
+            "DELETE FROM carts",
+            "BEGIN",
+            "SELECT n FROM stock",
+            "INSERT INTO outbox VALUES (1)",
+            "SAVEPOINT s",
+            "ROLLBACK TO SAVEPOINT s",
+            "UPDATE orders SET n = 1",
+            "COMMIT");
+
+    assertEquals("reply COMMIT orders+outbox on 5432 to n2", Traffic.nameOfSqlReply(statements));
+  }
+
+  @Test
+  void ids_that_look_like_words_do_not_fill_the_table_of_points() {
+    Connection connection = traffic.connect();
+    points.count();
+    for (int i = 0; i < 26 * 26 * 4; i++) {
+      String user =
+          "" + (char) ('a' + i % 26) + (char) ('a' + i / 26 % 26) + (char) ('a' + i / 676);
+      connection.exchange("GET /users/" + user + "/cart HTTP/1.1\r\n\r\n", "HTTP/1.1 200 OK\r\n");
+    }
+
+    assertTrue(points.report().isComplete());
+    assertEquals(26 * 26 * 4 - 32, requests().get("GET /users/:id/cart"));
   }
 
   @Test
   void encrypted_requests_have_no_name_but_each_is_a_point() throws IOException {
-    Connection mysql = new Connection();
+    Connection mysql = traffic.connect();
     var _ = mysql.answer(recording("mariadb.txt").getFirst().substring(2));
     mysql.exchange(mysql(1, "\0\10\0\0" + "\0".repeat(28)), "\26\3\3");
-    Connection postgres = new Connection();
+    Connection postgres = traffic.connect();
     postgres.exchange("\0\0\0\10\4\322\26/", "S");
     points.count();
     mysql.exchange(mysql(0, "\31\1\0\0\0"), "\27\3\3");
@@ -172,7 +218,7 @@ class MessagePointsTest {
   }
 
   private Connection postgres() throws IOException {
-    Connection connection = new Connection();
+    Connection connection = traffic.connect();
     connection.replay(recording("postgresql.txt").subList(0, 4));
     return connection;
   }
@@ -191,69 +237,7 @@ class MessagePointsTest {
     return pg('P', name + "\0" + sql + "\0\0\0");
   }
 
-  private static String pg(char type, String body) {
-    byte[] length =
-        ByteBuffer.allocate(Integer.BYTES).putInt(Integer.BYTES + body.length()).array();
-    return type + new String(length, ISO_8859_1) + body;
-  }
-
   private static String mysql(int counter, String body) {
     return (char) body.length() + "\0\0" + (char) counter + body;
-  }
-
-  /** A connection from the application to the database. */
-  private final class Connection {
-    private final int port = ++lastPort;
-
-    /** The next sequence numbers of the client and of the server, which soon wrap around. */
-    final int[] sent = {Integer.MAX_VALUE - 200, Integer.MAX_VALUE - 200};
-
-    Connection() {
-      var _ = messages.takes(APP, DB, MemorySegment.ofArray(segment(true, Packet.SYN, "")));
-      messages.accepted(DB, new Packet(segment(false, Packet.SYN | Packet.ACK, "")));
-    }
-
-    void replay(List<String> lines) {
-      for (String line : lines) {
-        assertFalse(line.startsWith(">") ? ask(line.substring(2)) : answer(line.substring(2)));
-      }
-    }
-
-    void exchange(String request, String reply) {
-      replay(List.of("> " + request, "< " + reply));
-    }
-
-    /** Returns true if the segment is held. */
-    boolean ask(String data) {
-      return messages.takes(APP, DB, MemorySegment.ofArray(segment(true, Packet.ACK, data)));
-    }
-
-    boolean answer(String data) {
-      return messages.takes(DB, APP, MemorySegment.ofArray(segment(false, Packet.ACK, data)));
-    }
-
-    private byte[] segment(boolean isOfClient, int flags, String data) {
-      int side = isOfClient ? 0 : 1;
-      ByteBuffer out = ByteBuffer.allocate(40 + data.length());
-      out.put((byte) 0x45).putChar(2, (char) out.capacity()).put(Packet.PROTOCOL_AT, (byte) 6);
-      out.position(Packet.MIN_BYTES);
-      out.putChar((char) (isOfClient ? port : DB_PORT))
-          .putChar((char) (isOfClient ? DB_PORT : port));
-      out.putInt(sent[side]).putInt(0).put((byte) 0x50).put((byte) flags);
-      sent[side] += data.length();
-      return out.put(40, data.getBytes(ISO_8859_1)).array();
-    }
-  }
-
-  /** No test releases a trap, so no packet travels. */
-  private static final class NoWire implements MessagePoints.Wire {
-    @Override
-    public void carry(NodeId from, NodeId to, Packet packet) {}
-
-    @Override
-    public void deliver(NodeId to, Packet packet) {}
-
-    @Override
-    public void closeBefore(NodeId from, NodeId to, Packet packet) {}
   }
 }
