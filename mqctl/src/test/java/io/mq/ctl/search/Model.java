@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -127,6 +128,10 @@ public final class Model {
   Topology topology = Topology.UNKNOWN;
   boolean elects;
   boolean failsOver = true;
+
+  /** Names one occurrence of a point at work, if requests have ids that may show in their names. */
+  Optional<Function<Spot, String>> naming = Optional.empty();
+
   Trigger trigger = (_, _, _) -> false;
   Effect effect = Effect.DAMAGE;
   long effectMillis;
@@ -179,6 +184,10 @@ public final class Model {
       spots.add(new Spot(List.of(nodes.split(" ")), point, occasion, periodMillis));
     }
     return this;
+  }
+
+  String nextName(Spot spot) {
+    return naming.map(it -> it.apply(spot)).orElse(spot.point().name());
   }
 
   Model with(Consumer<Model> change) {

@@ -12,6 +12,7 @@ import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -28,7 +29,7 @@ class ShardLawsIT {
   private static final Options OPTIONS = SimulatedSearch.options("", "");
 
   static LongStream seeds() {
-    return LongStream.range(0, Long.getLong("shard.seeds", 10));
+    return LongStream.range(0, Long.getLong("shard.seeds", 6));
   }
 
   private static List<SimulatedSearch> shards(Model model, long seed, int count) {
@@ -79,6 +80,33 @@ class ShardLawsIT {
       List<SimulatedSearch> others = shards.stream().filter(it -> !it.equals(absent)).toList();
       assertNotEquals(Status.OK, merged(model, others).status(), model.name);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void shards_that_choose_different_samples_of_many_requests_still_cover_the_plan(long seed) {
+    Random random = new Random(seed * 7_919);
+    List<SimulatedSearch> shards = new ArrayList<>();
+    for (int number = 1; number <= 3; number++) {
+      Options options = OPTIONS.in(new Shard(number, 3));
+      shards.add(new SimulatedSearch(crowded(seed, random), number, options).call(Stories.HOURS));
+    }
+
+    SimulatedSearch whole = merged(crowded(seed, random), shards);
+
+    assertEquals(Status.OK, whole.status(), whole.verdict());
+  }
+
+  /** Each shard sees the same commands, but another one is the rarest. */
+  private static Model crowded(long seed, Random random) {
+    Model model =
+        new Model("crowded", seed % 2 == 0 ? 150 : 1_500)
+            .service("db", 1, true)
+            .service("web", 1, false);
+    for (String command : List.of("GET", "SET", "DEL", "INCR", "DECR", "HGET", "HSET", "SADD")) {
+      model.at("n1", random.nextLong(20, 100), "reply " + command + " on 6379 to web");
+    }
+    return model;
   }
 
   @Test

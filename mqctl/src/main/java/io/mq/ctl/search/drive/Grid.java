@@ -17,7 +17,6 @@ import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.checker.workload.Availability;
-import io.mq.ctl.os.point.PointPattern;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Selection;
@@ -333,7 +332,7 @@ public record Grid(Layout layout, Traits traits) {
             move.aim()
                 .map(it ->
                     new Cue.Aim(
-                        new PointPattern(it.point()),
+                        it.pattern(),
                         it.times(),
                         it.unsyncedBytes(),
                         OptionalLong.of(it.withinMillis()),

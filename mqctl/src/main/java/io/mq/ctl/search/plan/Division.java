@@ -54,7 +54,14 @@ record Division(Knowledge known, Plan plan) {
   private Claim atPoint(Attempt attempt, KnownPoint point) {
     boolean followsOwnTrial =
         attempt.share() == Share.LEADS || known.ledger.tally(attempt.follows()).isPresent();
-    if (followsOwnTrial || !isReachedByAll(point) || dealt(point.key()) == Claim.OWN) {
+    if (followsOwnTrial || !isReachedByAll(point)) {
+      return Claim.OWN;
+    }
+    if (plan.samples().isStandIn(point, attempt.outage())) {
+      // Each shard may choose another of the similar points, so the name must be that of them all.
+      return dealt(point.nodes() + " " + point.point().kind() + " " + attempt.outage().word());
+    }
+    if (dealt(point.key()) == Claim.OWN) {
       return Claim.OWN;
     }
     return point.count() < COMMON_COUNT ? Claim.UNLESS_COMMON : Claim.FOREIGN;

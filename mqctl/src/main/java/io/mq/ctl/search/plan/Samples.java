@@ -4,6 +4,8 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Knowledge;
+import io.mq.ctl.search.judge.Ledger;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.FaultVariant;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
@@ -127,11 +129,21 @@ final class Samples {
           isCostly && trees.containsKey(point.key()) && isCrash && !outage.needsDisk();
       return stands(point, outage, isCrash && !addsLittle ? crowds : trees);
     }
-    // Work may be half done at any request, and repeated after any reply.
-    boolean isLikeliest = outage.has(point.isRequest() ? Open.CLOSED : Open.RESET);
+    return isWantedAtEach(point, outage) || stands(point, outage, crowds);
+  }
+
+  /** Work may be half done at any request, and repeated after any reply. */
+  private boolean isWantedAtEach(KnownPoint message, Outage outage) {
+    boolean isLikeliest = outage.has(message.isRequest() ? Open.CLOSED : Open.RESET);
     boolean isLikely = outage.has(Open.CLOSED) || outage.has(Open.RESET);
-    return (isCostly ? isLikeliest && point.origin() == Origin.WORK : isLikely)
-        || stands(point, outage, crowds);
+    return isCostly ? isLikeliest && message.origin() == Origin.WORK : isLikely;
+  }
+
+  /** Returns true if an outage that is tried at a point could as well be tried at a similar one. */
+  boolean isStandIn(KnownPoint point, Outage outage) {
+    return point.isOfFile()
+        ? isInTree(point)
+        : crowds.containsKey(point.key()) && !isWantedAtEach(point, outage);
   }
 
   /** Many resets in a row take long. A pool is most often forgotten as a transaction begins. */
@@ -191,6 +203,14 @@ final class Samples {
     return trees.containsKey(point.key());
   }
 
+  /** A route with an id that was taken for a word never comes again, and so can stand for none. */
+  private boolean isLostMessage(KnownPoint point, Outage outage) {
+    return !point.isOfFile()
+        && !known.ledger.struckPoints().contains(point.key())
+        && Stream.of(outage, Outage.KILL, Outage.RESET)
+            .anyMatch(it -> known.ledger.is(point.key() + "|" + it.word(), Ledger.State.MISSED));
+  }
+
   /** Returns true if a point is the one of its group at which an outage is tried. */
   private boolean stands(KnownPoint point, Outage outage, Map<String, List<KnownPoint>> groups) {
     List<KnownPoint> group = groups.getOrDefault(point.key(), List.of(point));
@@ -201,8 +221,13 @@ final class Samples {
                 group.stream()
                     .filter(it -> outage.fits(it.point()))
                     .min(
-                        Comparator.comparing(
-                            it -> known.ledger.runs(it.key() + "|" + outage.word()) == 0))
+                        Comparator.comparing((KnownPoint it) -> isLostMessage(it, outage))
+                            .thenComparing(
+                                it -> known.ledger.runs(it.key() + "|" + outage.word()) == 0)
+                            // Of shards, each has run the second pass at a choice of its own.
+                            .thenComparing(it ->
+                                known.ledger.runs(it.key() + "|" + outage.word() + Attempt.SECOND)
+                                    == 0))
                     .map(KnownPoint::key)
                     .orElse(""))
         .equals(point.key());

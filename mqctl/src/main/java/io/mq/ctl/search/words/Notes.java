@@ -86,14 +86,6 @@ final class Notes {
 
   private static List<String> ofPoints(Progress progress) {
     List<String> notes = new ArrayList<>();
-    if (progress.isFinished()
-        && progress.pace().isPresent()
-        && !progress.unknownPoints().isEmpty()) {
-      notes.add(
-          "These values of --only match no request or file operation that the search has seen: "
-              + Words.some(progress.unknownPoints())
-              + ".");
-    }
     if (!progress.spared().isEmpty()) {
       notes.add(
           "The file operations of dependencies (%s) are tried only to follow up a failure; --deep tries them all."

@@ -73,6 +73,13 @@ record Verdicts(SearchResult summary, Progress progress) {
               "Shard %s has found nothing in its share of the trials. Only mqctl chaos check on the folders of all shards gives the verdict of the search."
                   .formatted(summary.shard)));
     }
+    if (!progress.unknownPoints().isEmpty()) {
+      return List.of(
+          untested(
+              "These values of --only match no request or file operation that the search has seen: "
+                  + Words.some(progress.unknownPoints())
+                  + "."));
+    }
     Finding good = ofGoodTable();
     return List.of(
         good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
