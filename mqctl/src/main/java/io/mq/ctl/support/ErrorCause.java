@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -15,7 +16,8 @@ import java.util.stream.Stream;
  *
  * @param message the program's own words, which are never {@link Boilerplate}
  * @param context what sets it apart from other failures with that message, such as {@code in
- *     ledger.py:load}; may be empty. It has no line number, so that it survives an edit
+ *     ledger.py:load}, and the source of an assertion in Python; may be empty. It has no line
+ *     number, so that it survives an edit
  */
 public record ErrorCause(String message, String context) {
 
@@ -31,6 +33,19 @@ public record ErrorCause(String message, String context) {
   private static final int LAST_LINES = 4;
 
   private static final Pattern CONTEXT = Pattern.compile(" \\[(in|after|before|one of) (.*]|.*)");
+
+  /** With a long message, the identity still fits into a line of an accepted entry. */
+  private static final int MAX_SOURCE_CHARS = 140;
+
+  /** How pytest and Python report a failed assertion. */
+  private static final Pattern ASSERTION =
+      Pattern.compile("((FAILED|ERROR) \\S+ - )?(assert |AssertionError\\b|Failed: DID NOT ).*");
+
+  /** The source in a context. It ends at the next part of the context, or at its bracket. */
+  private static final Pattern SOURCE =
+      Pattern.compile(
+          "(\\bin \\S+\\.py(?::[^\\s,]+)?), (?!before |one of ).*?"
+              + "(?=, before |, one of \\S+ failures|](?: \\[after .*)?$)");
 
   /** The first line of a message in JUnit's console launcher, pytest, Jest, Go and most others. */
   private static final Pattern OF_RUNNER =
@@ -91,6 +106,11 @@ public record ErrorCause(String message, String context) {
   /** Returns a line without the context of its cause. */
   public static String withoutContext(String line) {
     return CONTEXT.matcher(line).replaceFirst("");
+  }
+
+  /** Returns a line without the source of its assertion, as releases up to 0.12.0 wrote it. */
+  public static String withoutSource(String line) {
+    return SOURCE.matcher(line).replaceFirst("$1");
   }
 
   /** Returns the cause of an exit, from the last lines that a program has printed. */
@@ -321,7 +341,10 @@ public record ErrorCause(String message, String context) {
       boolean isLast =
           first.matches("(?!FAILED|ERROR).*")
               || below.stream().noneMatch(it -> it.matches("(FAILED|ERROR) .*"));
-      trace = lines.stream().filter(it -> isLast && !it.startsWith(" ")).toList();
+      trace =
+          lines.stream()
+              .filter(it -> isLast && !(it.startsWith(" ") && Frame.isFrame(it)))
+              .toList();
     } else if (isOfRunner(lines, index) || isThrown(lines, index)) {
       trace = below;
     } else {
@@ -360,19 +383,45 @@ public record ErrorCause(String message, String context) {
                 ? trace.get(index - 1).replaceFirst("\\([^()]*\\)$", "")
                 : frame.function())
             .replaceFirst(".*\\.", "");
-    // A bare assert of Python has no message, so only its source tells it from the next one.
-    Stream<String> source =
-        trace.stream()
-            .skip(index + 1L)
-            .limit(frame.form() == Frame.Form.PYTHON && message.matches("[\\w.]+") ? 1 : 0)
-            .filter(it -> it.startsWith("    "));
-    return source
-        .map(it -> Excerpt.of(it.strip()))
-        .reduce(
-            "in "
-                + frame.file().replaceFirst(".*/", "")
-                + (function.matches("[\\w$]+|<init>") ? ":" + function : ""),
-            (text, line) -> text + ", " + line);
+    String source = source(message, frame, trace, index);
+    return "in "
+        + frame.file().replaceFirst(".*/", "")
+        + (function.matches("[\\w$]+|<init>") ? ":" + function : "")
+        + (source.isEmpty() ? "" : ", " + source);
+  }
+
+  /**
+   * Returns the statement at a frame of Python if its message may be that of many others, as {@code
+   * assert False} is. Other runtimes print no source in their traces.
+   */
+  private static String source(String message, Frame frame, List<String> trace, int index) {
+    List<String> below =
+        trace.stream().skip(index + 1L).takeWhile(it -> it.startsWith("    ")).toList();
+    if (frame.form() == Frame.Form.PYTHON && message.matches("[\\w.]+")) {
+      return below.isEmpty() ? "" : Excerpt.of(below.getFirst().strip());
+    }
+    if (!frame.isOfPython() || !ASSERTION.matcher(message).matches()) {
+      return "";
+    }
+    boolean isListedAbove = frame.form() == Frame.Form.PYTEST && frame.function().isEmpty();
+    List<String> lines = isListedAbove ? markedLines(trace.subList(0, index)) : below;
+    return Excerpt.of(
+        lines.stream()
+            .map(String::strip)
+            .filter(it -> !it.matches("[~^]*"))
+            .collect(Collectors.joining(" ")),
+        MAX_SOURCE_CHARS);
+  }
+
+  /** In its long form, pytest lists a function and marks the statement that has failed. */
+  private static List<String> markedLines(List<String> listing) {
+    return last(listing, 0, it -> it.startsWith(">   "))
+        .map(mark ->
+            Stream.concat(
+                    Stream.of(listing.get(mark).substring(1)),
+                    listing.stream().skip(mark + 1L).takeWhile(it -> it.startsWith("    ")))
+                .toList())
+        .orElse(List.of());
   }
 
   private static Optional<Integer> last(List<String> lines, int from, Predicate<String> test) {

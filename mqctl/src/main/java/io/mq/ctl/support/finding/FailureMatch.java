@@ -38,6 +38,17 @@ final class FailureMatch {
           "(E )?AssertionError( \\[\\w+]: Expected values to be [\\w -]+:)?|name: '\\w+'");
 
   /**
+   * An assertion of Python that shows no value of the system, with at most its file and function.
+   */
+  private static final Pattern BARE =
+      Pattern.compile(
+          "(E |FAILED \\S+ - )?(AssertionError: )?"
+              + "(assert(?: (?:not|is|[=!]=|True|False|None|\\[]|\\{}|\\(\\)|''))++"
+              + "( \\+ where False = (all|any)\\(.*\\))?|assert 0"
+              + "|(False|None) is not true|True is not false|unexpectedly None"
+              + "|AssertionError(?= \\[in \\S+\\.py))( \\[in [^\\s,]+])?");
+
+  /**
    * Releases up to 0.11.0 could quote a part of a message, or a runner's own line for it.
    *
    * @param written has that part as its group
@@ -101,14 +112,17 @@ final class FailureMatch {
     boolean isRelabelled =
         ALSO_ACCEPTED.getOrDefault(label(written), Set.of()).contains(label(failure));
     String line = isRelabelled ? withLabelOf(failure, written) : written;
-    // An entry may leave out the context, as those of releases up to 0.11.0 do.
+    // An entry may leave out the context, as those of releases up to 0.11.0 do, or its source.
     String message = ErrorCause.withoutContext(failure);
-    return hasSameWords(line, failure)
-        || ((hasSameWords(line, message) || isOldQuote(line, message)) && !namesNoCause(written));
+    boolean namesPart =
+        hasSameWords(line, ErrorCause.withoutSource(failure))
+            || hasSameWords(line, message)
+            || isOldQuote(line, message);
+    return hasSameWords(line, failure) || (namesPart && !namesNoCause(written));
   }
 
   /**
-   * Returns true if a line quotes what unrelated failures print alike, as releases up to 0.11.0
+   * Returns true if a line quotes what unrelated failures print alike, as releases up to 0.12.0
    * could. It then accepts only a failure of which nothing else is known.
    */
   static boolean namesNoCause(String written) {
@@ -117,7 +131,8 @@ final class FailureMatch {
         .anyMatch(words ->
             Boilerplate.matches(words)
                 || Boilerplate.isBanner(words)
-                || VAGUE.matcher(words).matches());
+                || VAGUE.matcher(words).matches()
+                || BARE.matcher(words).matches());
   }
 
   /** Returns where the program's own words may begin. A name looks like their first word. */

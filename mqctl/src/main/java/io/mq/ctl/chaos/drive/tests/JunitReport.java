@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
@@ -32,6 +33,10 @@ final class JunitReport {
 
   /** The lines that {@code go test} prints around each test. */
   private static final Pattern GO_FRAME = Pattern.compile("\\s*((=== [A-Z]+|--- [A-Z]+:) .*)?");
+
+  /** Node.js gives each failure the same type, and has the class of the error in this line. */
+  private static final Pattern NODE_CAUSE =
+      Pattern.compile("(?m)^  failureType: '\\w+',\\R  cause: (\\w+)");
 
   private final List<TestCase> cases = new ArrayList<>();
   private final List<Double> durations = new ArrayList<>();
@@ -126,9 +131,10 @@ final class JunitReport {
     boolean namesClass =
         type.matches("\\w+\\.[\\w.$]+|\\w+(Error|Exception)") && !message.startsWith(type);
     String said = (namesClass ? type + ": " : "") + message;
+    Matcher cause = NODE_CAUSE.matcher(text);
     return new TestCase(
         name,
-        Status.ofFailure(type, message.isEmpty() ? text : message),
+        Status.ofFailure(cause.find() ? cause.group(1) : type, message.isEmpty() ? text : message),
         said.substring(0, Math.min(said.length(), MAX_MESSAGE_CHARS)),
         List.copyOf(TestResult.last(text.strip().lines().toList(), MAX_DETAIL_LINES)),
         Optional.empty(),

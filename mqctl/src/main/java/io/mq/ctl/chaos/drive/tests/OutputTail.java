@@ -12,6 +12,8 @@ final class OutputTail {
 
   static final int MAX_BYTES = 256 * 1024;
 
+  private static final String DROPPED = " earlier bytes were dropped]";
+
   private final byte[] ring = new byte[MAX_BYTES];
   private long total;
 
@@ -40,6 +42,11 @@ final class OutputTail {
     return total > MAX_BYTES;
   }
 
+  /** Does the same for the result of {@link #lines}. */
+  static boolean isCut(List<String> lines) {
+    return !lines.isEmpty() && lines.getFirst().endsWith(DROPPED);
+  }
+
   /** Returns the text as it was printed. */
   synchronized String raw() {
     int size = (int) Math.min(total, MAX_BYTES);
@@ -54,7 +61,7 @@ final class OutputTail {
   synchronized List<String> lines() {
     List<String> lines = new ArrayList<>();
     if (isCut()) {
-      lines.add("[" + (total - MAX_BYTES) + " earlier bytes were dropped]");
+      lines.add("[" + (total - MAX_BYTES) + DROPPED);
     }
     raw().stripTrailing().lines().forEach(line -> lines.add(Printable.line(line)));
     return lines;

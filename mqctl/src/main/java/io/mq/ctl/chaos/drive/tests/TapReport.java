@@ -9,14 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads the Test Anything Protocol. */
 public final class TapReport {
 
   private static final Pattern PLAN = Pattern.compile("1\\.\\.([0-9]+)( +#.*)?");
+  private static final Pattern ANY_PLAN = Pattern.compile("((?: {4})*)1\\.\\.([0-9]{1,9})( +#.*)?");
+  private static final Pattern VERSION = Pattern.compile("TAP version [0-9]+");
   private static final Pattern RESULT =
       Pattern.compile(
           "( *)(not )?ok(?: +([0-9]+))?(?: +-)?(?: +(.*?))??(?i: *(?<!\\\\)# *(skip|todo).*)?");
@@ -30,8 +34,45 @@ public final class TapReport {
 
   private TapReport() {}
 
-  /** Returns the cases in some lines; none unless they have a plan, or give up before it. */
+  /** Returns the cases in some lines. If none has failed, missing results are a failure. */
   public static List<TestCase> read(List<String> lines) {
+    List<TestCase> cases = reported(lines);
+    if (cases.stream().anyMatch(TestCase::hasFailed) || OutputTail.isCut(lines)) {
+      return cases;
+    }
+    return Stream.concat(cases.stream(), gap(lines).map(TestCase::missing).stream()).toList();
+  }
+
+  /**
+   * Returns what is missing. A command may print several streams, so their sums are compared. More
+   * results than planned are no mistake, since any program may print a line with "ok".
+   */
+  private static Optional<String> gap(List<String> lines) {
+    Map<String, Long> planned = new TreeMap<>();
+    Map<String, Long> reported = new HashMap<>();
+    for (String line : lines) {
+      Matcher plan = ANY_PLAN.matcher(line);
+      Matcher result = RESULT.matcher(line);
+      if (plan.matches()) {
+        planned.merge(plan.group(1), Long.valueOf(plan.group(2)), Long::sum);
+      } else if (result.matches()) {
+        reported.merge(result.group(1), 1L, Long::sum);
+      }
+    }
+    long plans = lines.stream().filter(PLAN.asMatchPredicate()).count();
+    if (plans < lines.stream().filter(VERSION.asMatchPredicate()).count()) {
+      return Optional.of("the TAP stream ended before its plan");
+    }
+    return planned.keySet().stream()
+        .filter(indent -> plans > 0 && reported.getOrDefault(indent, 0L) < planned.get(indent))
+        .findFirst()
+        .map(indent ->
+            "the TAP plan announced %d tests, but %d reported a result"
+                .formatted(planned.get(indent), reported.getOrDefault(indent, 0L)));
+  }
+
+  /** Returns no cases unless the lines have a plan, or give up before it. */
+  private static List<TestCase> reported(List<String> lines) {
     if (lines.stream().noneMatch(PLAN.asMatchPredicate().or(BAIL_OUT.asMatchPredicate()))) {
       return List.of();
     }

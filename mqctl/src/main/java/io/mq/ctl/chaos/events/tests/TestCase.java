@@ -36,11 +36,19 @@ public record TestCase(
     return new TestCase(name, Status.FAILED, "", details, Optional.empty());
   }
 
+  /** Returns the failure that stands for the cases which a report has announced and lacks. */
+  public static TestCase missing(String message) {
+    return new TestCase(MISSING, Status.FAILED, message, List.of(), Optional.empty());
+  }
+
   /** The types and beginnings of messages with which runners mark a failed comparison. */
   private static final Pattern CHECK =
       Pattern.compile(
           "(?s)^\\s*(assert\\s|expect\\(|Error: expect\\(|([\\w.$:\\\\]*[.:\\\\])?\\w*"
-              + "(Assertion|ComparisonFailure|Expectation|MultipleFailures)|ERR_ASSERTION)");
+              + "(Assertion|ComparisonFailure|Expectation|MultipleFailures)|ERR_ASSERTION"
+              + "|Failed: DID NOT (RAISE|WARN))");
+
+  private static final String MISSING = "missing results";
 
   /** How a case has ended. */
   public enum Status {
@@ -67,6 +75,15 @@ public record TestCase(
 
   public boolean hasFailed() {
     return status == Status.FAILED || status == Status.FAILED_CHECK;
+  }
+
+  public boolean isMissing() {
+    return status == Status.FAILED && name.equals(MISSING);
+  }
+
+  /** Returns true if its details have its error inside another, as in the JUnit XML of Node.js. */
+  public boolean isWrapped() {
+    return details.contains("  code: 'ERR_TEST_FAILURE',");
   }
 
   /** Returns true if its runner has cancelled it, as Node.js does when a hook has failed. */

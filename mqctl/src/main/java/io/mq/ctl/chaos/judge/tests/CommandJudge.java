@@ -82,7 +82,10 @@ public final class CommandJudge {
    */
   public synchronized TestResult judge(
       String command, Phase phase, CommandRun run, boolean isCut, boolean wasAlone) {
-    CommandRun folded = run.with(withoutFlakes(Reruns.fold(run.cases(), baseline(command)), phase));
+    // A command that has ended with an error says better in its own words why results are missing.
+    List<TestCase> cases =
+        run.cases().stream().filter(it -> !it.isMissing() || run.exitCode() == 0).toList();
+    CommandRun folded = run.with(withoutFlakes(Reruns.fold(cases, baseline(command)), phase));
     TestResult result = judge(folded, isCut, command, phase);
     return result.end() == TestEnd.PASSED
         ? passed(result, folded, command, phase, wasAlone)

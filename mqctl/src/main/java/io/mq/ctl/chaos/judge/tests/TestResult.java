@@ -190,7 +190,13 @@ public record TestResult(
   }
 
   static Quote quote(TestCase failed, CommandRun run) {
-    return Quote.of(failed, words(failed, run.output()), run.output());
+    // Accepted entries quote such an error from its details, whether or not it is an assertion.
+    TestCase quoted =
+        failed.isWrapped()
+            ? new TestCase(
+                failed.name(), Status.FAILED, failed.message(), failed.details(), failed.window())
+            : failed;
+    return Quote.of(quoted, words(quoted, run.output()), run.output());
   }
 
   /** A failed check is about its message, and not about the errors that the test has handled. */
