@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The shop of a seed under {@code chaos run} or {@code chaos search}, and the verdict on it. */
@@ -46,6 +47,8 @@ final class JudgedShop {
 
   private static final List<Outage> OUTAGES =
       List.of(Outage.KILL, Outage.RESET, Outage.PAUSE, Outage.OVERLOADED);
+
+  private static final String DOWNLOAD = "continue reply GET /charges on 7401 to n2";
 
   final Shop shop;
   final Looks looks;
@@ -67,10 +70,15 @@ final class JudgedShop {
 
   /** The variants of a seed differ only in their looks. */
   JudgedShop(long seed, int variant, Path folder) throws IOException {
+    this(seed, variant, folder, UnaryOperator.identity());
+  }
+
+  /** Judges a shop that differs from the one which the seed draws. */
+  JudgedShop(long seed, int variant, Path folder, UnaryOperator<Shop> change) throws IOException {
     this.folder = folder;
     this.seed = seed;
     dice = new SplittableRandom(seed);
-    shop = Shop.draw(dice);
+    shop = change.apply(Shop.draw(dice));
     looks = Looks.draw(new SplittableRandom(dice.nextLong() + variant));
     isSearch = dice.nextInt(5) > 0;
     Outage outage = OUTAGES.get(dice.nextInt(OUTAGES.size()));
@@ -99,12 +107,17 @@ final class JudgedShop {
             .service("payments", 1, false)
             .service("shop", 1, false)
             .at(PAYMENTS, 1_000, "reply POST /charges on 7401 to n2");
+    if (shop.downloads()) {
+      model.at(PAYMENTS, 1_000, DOWNLOAD);
+    }
     if (shop.hasWorker()) {
       model.service("worker", 1, false);
     }
     List<String> uncalled = shop.hasWorker() ? List.of(FRONT, WORKER) : List.of(FRONT);
     List<String> background =
-        shop.hasWorker() && !shop.suite().browses() ? List.of(PAYMENTS, WORKER) : List.of();
+        shop.hasWorker() && !shop.suite().browses() && !shop.downloads()
+            ? List.of(PAYMENTS, WORKER)
+            : List.of();
     model.topology =
         new Topology(uncalled, List.of(), List.of(), List.of(), false, List.of(), background);
     String only = OUTAGES.stream().map(Outage::word).collect(Collectors.joining(","));
@@ -129,7 +142,11 @@ final class JudgedShop {
       String victim = begun.nodes().getFirst();
       // Most outages begin while an order is under way.
       long atMillis =
-          begun.point().isEmpty() ? dice.nextLong(victim.equals(WORKER) ? 200 : 80) : -1;
+          switch (begun.point()) {
+            case "" -> dice.nextLong(victim.equals(WORKER) ? 200 : 80);
+            case DOWNLOAD -> Fault.AT_DOWNLOAD;
+            default -> Fault.AT_PAYMENT;
+          };
       trial.suffer(new Fault(victim, move.outage(), atMillis, move.forMillis()));
     }
     sighting = Collections.max(List.of(sighting, trial.sighting()));

@@ -2,6 +2,7 @@ package io.mq.ctl.search;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.search.shops.Shop;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,10 +71,15 @@ class LawsIT {
    * share.
    */
   private List<JudgedShop> judge(int count, Predicate<Shop> kind) throws IOException {
+    return judge(count, kind, UnaryOperator.identity());
+  }
+
+  private List<JudgedShop> judge(int count, Predicate<Shop> kind, UnaryOperator<Shop> change)
+      throws IOException {
     List<JudgedShop> all = new ArrayList<>();
     for (long seed = 0; all.size() < count; seed++) {
       if (kind.test(Shop.draw(new SplittableRandom(seed)))) {
-        JudgedShop judged = new JudgedShop(seed, 0, folder);
+        JudgedShop judged = new JudgedShop(seed, 0, folder, change);
         assertFalse(Truth.of(judged).forbids(judged.status), judged.toString());
         all.add(judged);
       }
@@ -108,6 +115,36 @@ class LawsIT {
         Status.VIOLATION,
         Truth.BUG_SEEN,
         judge(SEEDS / 2, it -> it.bug() != Bug.NONE && it.isHttp()));
+  }
+
+  @Test
+  void a_wrong_answer_is_convicted_although_the_next_request_gets_the_right_one()
+      throws IOException {
+    assertShare(
+        100,
+        Status.VIOLATION,
+        Truth.BUG_SEEN,
+        judge(
+            SEEDS / 25,
+            it -> it.isHttp() && it.suite().check() == Shop.Check.READS_ONCE,
+            it -> it.downloading(Bug.COUNTS_TWICE)));
+  }
+
+  /** A test that checks with POST is a limit that the manual names. */
+  @Test
+  void a_worker_that_is_only_late_after_a_reset_is_never_convicted() throws IOException {
+    List<JudgedShop> late = new ArrayList<>();
+    for (long seed = 0; late.size() < SEEDS / 50; seed++) {
+      Shop shop = Shop.draw(new SplittableRandom(seed));
+      if (shop.isHttp() && shop.suite().check() == Shop.Check.SLEEPS) {
+        JudgedShop judged = new JudgedShop(seed, 0, folder, it -> it.downloading(Bug.NONE));
+        if (judged.looks.paths() != Shop.Paths.ONE_FOR_ALL
+            && judged.messages.contains("expected 1 charge, got 0")) {
+          assertNotEquals(Status.VIOLATION, judged.status, judged.toString());
+          late.add(judged);
+        }
+      }
+    }
   }
 
   @Test

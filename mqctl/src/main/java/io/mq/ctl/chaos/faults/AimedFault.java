@@ -99,13 +99,18 @@ public final class AimedFault {
    * @throws ClusterException if that fails
    */
   public static AimedFault arm(PlannedFault plan, Target target) {
+    return arm(plan, target, plan.cue().aim().orElseThrow().times());
+  }
+
+  /** Does the same for another occurrence of its point. */
+  public static AimedFault arm(PlannedFault plan, Target target, int times) {
     Cue.Aim aim = plan.cue().aim().orElseThrow();
     List<NodeId> nodes = target.select(plan.nodes().split("[|]", 2)[0]);
     Trap.Spec spec =
         new Trap.Spec(
             nodes.stream().map(NodeId::toString).toList(),
             aim.point().text(),
-            aim.times(),
+            times,
             aim.unsyncedBytes(),
             fit(plan.kind()),
             Optional.of(threads(plan)));
@@ -115,6 +120,11 @@ public final class AimedFault {
             .points()
             .orElseThrow(() -> ClusterException.failed("no sidecar sees the points of the nodes."));
     return new AimedFault(plan, target, nodes, points.arm(spec));
+  }
+
+  /** Returns true if it only breaks one connection, and leaves nothing to clear. */
+  public boolean isReset() {
+    return RESETTING.contains(plan.kind());
   }
 
   /** Returns the nodes on which it waits. */

@@ -9,6 +9,7 @@ import io.mq.ctl.search.shops.Shop.Bug;
 import io.mq.ctl.search.shops.Shop.Trouble;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 
 /** What the services of a shop do under one fault, in virtual time. It knows the truth. */
@@ -37,6 +38,11 @@ final class Services {
   private final long forMillis;
   private final boolean isAtPoint;
   private long fromMillis;
+
+  /** Whether the next download of the charges breaks. */
+  private boolean awaitsDownload;
+
+  private boolean hasMiscounted;
 
   /** The charges of the latest order. */
   private List<Long> charges = new ArrayList<>();
@@ -170,7 +176,7 @@ final class Services {
       if (call == Call.SERVED || shop.bug() == Bug.CONFIRMS_UNPAID) {
         break;
       }
-      millis += 500;
+      millis += shop.retryMillis();
     }
     return new Reply(start + 2, 201, "confirmed");
   }
@@ -181,6 +187,35 @@ final class Services {
     long confirmed = confirmedMillis;
     return millis ->
         isForgotten(confirmed, millis) ? 0 : own.stream().filter(it -> it <= millis).count();
+  }
+
+  /** Aims its fault at the next download of the charges. */
+  void breakDownload(boolean isArmed) {
+    awaitsDownload = isArmed;
+  }
+
+  boolean holdsIfDownloadBreaks(BooleanSupplier question) {
+    awaitsDownload = true;
+    boolean holds = question.getAsBoolean() && !awaitsDownload;
+    awaitsDownload = false;
+    return holds;
+  }
+
+  /** Answers a request for some charges. */
+  Reply show(LongUnaryOperator charges, long millis) {
+    boolean breaks = awaitsDownload && shop.downloads();
+    boolean miscounts = breaks && shop.bug() == Bug.COUNTS_TWICE;
+    if (breaks) {
+      awaitsDownload = false;
+      fromMillis = Math.min(fromMillis, millis);
+    }
+    hasMiscounted = miscounts;
+    return new Reply(millis + 1, 200, "" + (miscounts ? 2 : 1) * charges.applyAsLong(millis));
+  }
+
+  /** Returns true if the latest answer had a wrong number of charges. */
+  boolean hasMiscounted() {
+    return hasMiscounted;
   }
 
   boolean isWorkerAway(long millis) {

@@ -9,13 +9,27 @@ import java.util.SplittableRandom;
  *
  * @param lagMillis how long the shop or its worker needs to work again after an outage
  * @param isHttp false for TLS, or a protocol of its own
+ * @param downloads whether the shop asks the payment service for the charges whenever it shows them
+ * @param retryMillis after which its worker repeats a payment
  */
 public record Shop(
-    Bug bug, boolean hasWorker, Trouble trouble, long lagMillis, boolean isHttp, Suite suite) {
+    Bug bug,
+    boolean hasWorker,
+    Trouble trouble,
+    long lagMillis,
+    boolean isHttp,
+    Suite suite,
+    boolean downloads,
+    long retryMillis) {
 
   public static final String PAYMENTS = "n1";
   public static final String FRONT = "n2";
   public static final String WORKER = "n3";
+
+  public Shop(
+      Bug bug, boolean hasWorker, Trouble trouble, long lagMillis, boolean isHttp, Suite suite) {
+    this(bug, hasWorker, trouble, lagMillis, isHttp, suite, false, 500);
+  }
 
   /** What is planted. */
   public enum Bug {
@@ -29,7 +43,9 @@ public record Shop(
     /** It keeps its orders only in memory. */
     FORGETS,
     /** It never connects to the payment service again. */
-    STAYS_BROKEN
+    STAYS_BROKEN,
+    /** It starts a broken download of the charges again, and keeps those that it already has. */
+    COUNTS_TWICE
   }
 
   /** What a shop without a worker does when a payment fails. */
@@ -137,6 +153,13 @@ public record Shop(
             dice.nextBoolean(),
             dice.nextInt(50) == 0,
             dice.nextLong(200, 1_000)));
+  }
+
+  /**
+   * Returns a shop that downloads its charges, and whose worker retries too late for many tests.
+   */
+  public Shop downloading(Bug planted) {
+    return new Shop(planted, hasWorker, trouble, lagMillis, isHttp, suite, true, 3_000);
   }
 
   @SafeVarargs

@@ -51,10 +51,18 @@ public final class ShopTrial {
   /**
    * One fault.
    *
-   * @param atMillis when it begins, after the first request of a run; negative to wait for a
-   *     payment
+   * @param atMillis when it begins, after the first request of a run; or else {@link #AT_PAYMENT}
+   *     or {@link #AT_DOWNLOAD}
    */
-  public record Fault(String victim, Outage outage, long atMillis, long forMillis) {}
+  public record Fault(String victim, Outage outage, long atMillis, long forMillis) {
+    public static final long AT_PAYMENT = -1;
+    public static final long AT_DOWNLOAD = -2;
+
+    /** No GET that a test repeats leads to a payment, so only this reset can strike again. */
+    boolean isResetAtDownload() {
+      return outage == Outage.RESET && atMillis == AT_DOWNLOAD;
+    }
+  }
 
   private final JudgedRuns judged;
 
@@ -105,7 +113,14 @@ public final class ShopTrial {
     boolean isAtPoint = fault.atMillis() < 0;
     long from = isAtPoint ? Services.NEVER : now + shop.suite().startMillis() + fault.atMillis();
     Services services =
-        new Services(shop, fault.victim(), fault.outage(), from, fault.forMillis(), isAtPoint);
+        new Services(
+            shop,
+            fault.victim(),
+            fault.outage(),
+            from,
+            fault.forMillis(),
+            fault.atMillis() == Fault.AT_PAYMENT);
+    services.breakDownload(fault.atMillis() == Fault.AT_DOWNLOAD);
     String kind = fault.outage().word();
     long op = recorder.beginFault(nanos(now), kind, "began", fault.victim());
     outcomes.add(
@@ -142,7 +157,11 @@ public final class ShopTrial {
     if (!isDecided) {
       findLostWork(recovered(services, fault, limit));
     } else if (isTrusted && last == TestEnd.FAILED) {
-      judged.findLateWork(lateWork, recovered(services, fault, limit), () -> runAside(services));
+      judged.findLateWork(
+          lateWork,
+          recovered(services, fault, limit),
+          () -> runAside(services),
+          question -> fault.isResetAtDownload() && services.holdsIfDownloadBreaks(question));
     }
     return this;
   }

@@ -137,7 +137,7 @@ public final class SuiteRun {
       charges = readCharges();
     }
     if (!charges.equals("1")) {
-      hasSeenBug = services.isWrongForGood(now);
+      hasSeenBug = services.isWrongForGood(now) || services.hasMiscounted();
       wasHasty =
           (suite.check() == Check.POLLS || suite.check() == Check.SLEEPS)
               && (now - Math.max(begin, services.toMillis()) < 5_000 || services.isWorkerAway(now));
@@ -147,12 +147,7 @@ public final class SuiteRun {
 
   private String readCharges() throws Failure {
     LongUnaryOperator charges = services.laterCharges();
-    return ask(
-        "GET",
-        "charges",
-        fromMillis,
-        200,
-        at -> new Reply(at + 1, 200, "" + charges.applyAsLong(at)));
+    return ask("GET", "charges", fromMillis, 200, at -> services.show(charges, at));
   }
 
   private void products() throws Failure {

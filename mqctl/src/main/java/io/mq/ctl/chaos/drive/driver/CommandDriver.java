@@ -67,6 +67,7 @@ public final class CommandDriver implements Driver {
   private final TestRun tests;
   private final boolean carriesClients;
   private long clearedMillis;
+  private LateWork.Reset reset = _ -> false;
 
   private CommandDriver(Context run, TestRun tests) {
     this.run = run;
@@ -88,6 +89,7 @@ public final class CommandDriver implements Driver {
 
   @Override
   public void work(Nemesis nemesis) throws InterruptedException {
+    reset = nemesis::holdsUnderLastReset;
     tests.watch(() -> nemesis.spans().stream().map(this::outage).toList());
     // A run of a slow suite would long outlast such a schedule, and show no more than the last one.
     if (backWithinMillis().isEmpty() || !nemesis.isIdleWithin(tests.firstRunMillis())) {
@@ -135,7 +137,7 @@ public final class CommandDriver implements Driver {
       tests.finish(millisLeft());
       Optional<LateWork> lateWork = run.site().use().lateWork();
       if (lateWork.isPresent()) {
-        tests.findLateWork(lateWork.get(), millisLeft(), run.log());
+        tests.findLateWork(lateWork.get(), reset, millisLeft(), run.log());
       }
     }
     tests.noteGaps();

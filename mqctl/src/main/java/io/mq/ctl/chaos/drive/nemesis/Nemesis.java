@@ -125,6 +125,9 @@ public final class Nemesis {
 
   private long nextStatusMillis;
 
+  /** Present if the latest fault at a point was a reset. */
+  private Optional<ResetAgain> lastReset = Optional.empty();
+
   /** The latest time of the run at which a fault was active; 0 if none was. */
   private long disturbedMillis;
 
@@ -268,6 +271,13 @@ public final class Nemesis {
   /** Returns the faults that have begun. Thread-safe. */
   public List<Span> spans() {
     return List.copyOf(spans.values());
+  }
+
+  /**
+   * See {@link ResetAgain#confirms}. Returns false unless the latest fault at a point was a reset.
+   */
+  public boolean holdsUnderLastReset(BooleanSupplier question) throws InterruptedException {
+    return lastReset.isPresent() && lastReset.get().confirms(question);
   }
 
   /** Returns the outcome of each fault that has ended. */
@@ -424,6 +434,9 @@ public final class Nemesis {
         if (strike.isEmpty()) {
           miss(each.item(), true, "never struck, because the point did not come");
         } else {
+          lastReset =
+              Optional.of(new ResetAgain(each.item().plan.on(strike.get().node()), target))
+                  .filter(_ -> each.fault().isReset());
           inject(
               each.item(),
               Optional.of(each.fault()),

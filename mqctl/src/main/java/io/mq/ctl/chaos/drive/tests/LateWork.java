@@ -9,17 +9,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Tells a wrong answer from a check that came too early, by sending the GET requests of the failed
- * run again after the recovery. Any test can be too early, whether or not it was seen to sleep. The
- * trials of a search share one instance. Thread-safe.
+ * run again after the recovery. Any test can be too early, whether or not it was seen to sleep.
+ *
+ * <p>An answer that stays the same was not late. One that changes was late, or else the fault has
+ * spoilt that one request. So the request is sent again under the same fault. Work that is done
+ * stays done, and only a spoilt request gets the old answer back.
+ *
+ * <p>The trials of a search share one instance. Thread-safe.
  */
 public final class LateWork {
 
   /** Further failures are asked about in every trial that shows them. */
   private static final int MAX_LASTING = 1_000;
+
+  /** So many pauses let a copy catch up, to which the system may turn when a connection breaks. */
+  private static final int SETTLING_PAUSES = 10;
+
+  /** Repeats the fault of the trial, if that was a reset at a point. */
+  public interface Reset {
+    /** Returns true if the reset strikes while a question is asked, and the answer is yes. */
+    boolean confirms(BooleanSupplier question) throws InterruptedException;
+  }
 
   /** Runs the tests without a fault, and returns their answers if they pass. */
   interface Control {
@@ -30,13 +45,14 @@ public final class LateWork {
   private final Set<List<List<String>>> lasting = ConcurrentHashMap.newKeySet();
 
   /** Returns true if the run may only have been too early. */
-  boolean mayExplain(Suspect run, Recovered system, Control control, Consumer<String> log)
+  boolean mayExplain(
+      Suspect run, Recovered system, Control control, Reset reset, Consumer<String> log)
       throws InterruptedException {
     if (run.reads().isEmpty() || lasting.contains(run.failures())) {
       return false;
     }
     log.accept("repeating the GET requests of the failed test, to see whether its work was late");
-    if (changesByItself(run, system, control)) {
+    if (changesByItself(run, system, control, reset, log)) {
       log.accept("an answer has changed, so the work may only have been late");
       return true;
     }
@@ -50,12 +66,21 @@ public final class LateWork {
    * An answer also changes if it has a timestamp, or if the tests clean up. But then the answer to
    * the same request of a run that passes changes too.
    */
-  private static boolean changesByItself(Suspect run, Recovered system, Control control)
+  private static boolean changesByItself(
+      Suspect run, Recovered system, Control control, Reset reset, Consumer<String> log)
       throws InterruptedException {
     List<Step> open = new ArrayList<>(run.reads());
     Optional<HttpAnswers> pass = Optional.empty();
     do {
-      List<Step> changed = open.stream().filter(system::hasChanged).toList();
+      List<Step> changed = new ArrayList<>();
+      for (Step read : open.stream().filter(system::hasChanged).toList()) {
+        if (isSpoiltByFault(read, system, reset)) {
+          log.accept("the same reset brings the same answer back, so that answer was not late");
+          open.remove(read);
+        } else {
+          changed.add(read);
+        }
+      }
       // A test that sleeps expects work to take time, so any change is reason enough to doubt it.
       if (!Collections.disjoint(changed, run.afterSleep())) {
         return true;
@@ -78,5 +103,20 @@ public final class LateWork {
       }
     } while (!open.isEmpty() && system.pause());
     return false;
+  }
+
+  /** Takes a request whose answer has changed since the test got it. */
+  private static boolean isSpoiltByFault(Step read, Recovered system, Reset reset)
+      throws InterruptedException {
+    BooleanSupplier getsOldAnswer =
+        () -> system.repeat(read.node(), read.request()).equals(read.reply());
+    if (!reset.confirms(getsOldAnswer)) {
+      return false;
+    }
+    int pauses = 0;
+    while (pauses < SETTLING_PAUSES && system.pause()) {
+      pauses++;
+    }
+    return system.hasChanged(read) && reset.confirms(getsOldAnswer);
   }
 }

@@ -379,7 +379,8 @@ public final class TestRun implements AutoCloseable {
   }
 
   /** After {@link #finish}: asks whether a trusted test that has failed was only too early. */
-  public void findLateWork(LateWork lateWork, long patienceMillis, Consumer<String> log)
+  public void findLateWork(
+      LateWork lateWork, LateWork.Reset reset, long patienceMillis, Consumer<String> log)
       throws InterruptedException {
     Optional<Suspect> suspect = runner.judge.suspect();
     long endMillis = clock.millis() + patienceMillis;
@@ -388,7 +389,7 @@ public final class TestRun implements AutoCloseable {
     if (isTrusted
         && recorder.has(TestEnd.FAILED)
         && suspect.isPresent()
-        && lateWork.mayExplain(suspect.get(), system, control, log)) {
+        && lateWork.mayExplain(suspect.get(), system, control, reset, log)) {
       runner.judge.sawLateWork();
     }
   }

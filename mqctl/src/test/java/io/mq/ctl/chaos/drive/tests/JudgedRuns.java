@@ -69,7 +69,8 @@ public final class JudgedRuns {
   }
 
   /** The supplier runs the tests without a fault. */
-  public void findLateWork(LateWork lateWork, Recovered shop, Supplier<SuiteRun> tests) {
+  public void findLateWork(
+      LateWork lateWork, Recovered shop, Supplier<SuiteRun> tests, LateWork.Reset reset) {
     LateWork.Control control =
         () -> {
           JudgedRuns aside = new JudgedRuns(options, baselines);
@@ -78,7 +79,8 @@ public final class JudgedRuns {
         };
     Optional<Suspect> suspect = judge.suspect();
     if (suspect.isPresent()
-        && assertDoesNotThrow(() -> lateWork.mayExplain(suspect.get(), shop, control, _ -> {}))) {
+        && assertDoesNotThrow(
+            () -> lateWork.mayExplain(suspect.get(), shop, control, reset, _ -> {}))) {
       judge.sawLateWork();
     }
   }

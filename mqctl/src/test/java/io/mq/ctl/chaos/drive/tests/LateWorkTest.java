@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,10 @@ class LateWorkTest {
   /** How the service answers each request after its recovery, for one look after another. */
   private final Map<Integer, List<String>> answers = new HashMap<>();
 
+  /** The answers that are different while a connection is reset. */
+  private final Map<Integer, List<String>> answersUnderReset = new HashMap<>();
+
+  private boolean isReset;
   private long sleepMillis;
   private boolean passesAgain = true;
   private String pageOfControl = "hello";
@@ -102,7 +107,14 @@ class LateWorkTest {
     CommandJudge judge =
         run(Phase.DURING, 1, "waiting", List.of(new Outage(List.of("n1"), 104, 106, false, 0)));
     return lateWork.mayExplain(
-        judge.suspect().orElseThrow(), new Service(), this::control, _ -> {});
+        judge.suspect().orElseThrow(), new Service(), this::control, this::reset, _ -> {});
+  }
+
+  private boolean reset(BooleanSupplier question) {
+    isReset = true;
+    boolean answer = question.getAsBoolean();
+    isReset = false;
+    return answer;
   }
 
   private Optional<HttpAnswers> control() {
@@ -113,7 +125,9 @@ class LateWorkTest {
   private final class Service implements Recovered {
     @Override
     public Reply repeat(String node, int request) {
-      List<String> all = answers.get(request);
+      List<String> all =
+          (isReset && answersUnderReset.containsKey(request) ? answersUnderReset : answers)
+              .get(request);
       String answer = all.get(Math.min(looks, all.size() - 1));
       return new Reply(answer.equals("sorry") ? 503 : 200, answer.hashCode());
     }
@@ -144,6 +158,32 @@ class LateWorkTest {
     sleepMillis = millis;
 
     assertFalse(isTakenForLate(answer, "done"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 700})
+  void an_answer_that_the_same_reset_brings_back_was_not_late(long millis) throws Exception {
+    sleepMillis = millis;
+    answersUnderReset.put(JOB.hashCode() + 1, List.of("waiting"));
+
+    assertFalse(isTakenForLate("done", "done"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"done", "sorry", "waiting waiting done"})
+  void a_job_was_late_if_a_reset_brings_another_answer_or_that_of_a_lagging_copy(String underReset)
+      throws Exception {
+    answersUnderReset.put(JOB.hashCode() + 1, List.of(underReset.split(" ")));
+
+    assertTrue(isTakenForLate("done", "done"));
+  }
+
+  @Test
+  void a_page_that_a_reset_spoils_does_not_convict_a_job_that_was_late() throws Exception {
+    answers.put(PAGE.hashCode(), List.of("welcome"));
+    answersUnderReset.put(PAGE.hashCode(), List.of("hello"));
+
+    assertTrue(isTakenForLate("done", "done"));
   }
 
   @Test
