@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.parallel.ExecutionMode.CONCURRENT;
 
 import io.mq.ctl.RequiredProgram;
+import io.mq.ctl.chaos.judge.RecordedRuns;
 import io.mq.ctl.e2e.Tool.Ended;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -275,11 +276,11 @@ class ChaosIT {
   void an_interrupt_ends_all_runs_of_a_command_and_leaves_no_topic_behind() throws Exception {
     schedule("seed: 5\nduration: 60s\nfaults: []\n");
     Files.move(folder.resolve("planned.yaml"), folder.resolve("schedule.yaml"));
-    Files.writeString(folder.resolve("history.jsonl"), "");
+    RecordedRuns.unpack("unsynced-file", folder);
     Files.writeString(
         folder.resolve("verdict.json"),
         """
-        {"kinds":["LOST"],"run":{"workload":
+        {"run":{"workload":
          {"kind":"queue","clients":2,"ratePerSecond":50,"topics":2,"sessions":"ALL","timeoutMillis":5000}}}
         """);
     Tool mqctl = CLUSTER.take();

@@ -6,7 +6,6 @@ import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.os.point.StableText;
 import io.mq.shared.check.Violation;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * What a violation looks like, for code that compares runs. Such code decides by {@code kind} and
@@ -30,8 +29,6 @@ public record Symptom(
 
   /** Leaves room for the frame that follows a long message. */
   private static final int MAX_CAUSE_CHARS = 400;
-
-  private static final Set<String> MISSED_WRITES = Set.of("STALE_READ", "LOST_WRITE");
 
   public Symptom(
       Kind kind, String cause, String label, String clause, Optional<String> node, long millis) {
@@ -73,13 +70,6 @@ public record Symptom(
     public boolean dependsOnTime() {
       return !isWrongResult() && this != EXIT && this != TEST_FAILS;
     }
-  }
-
-  public boolean isLike(Symptom other) {
-    // A later write may hide that a missed one is lost, so the same bug shows as either.
-    return kind == other.kind
-        && (cause.equals(other.cause)
-            || (MISSED_WRITES.contains(cause) && MISSED_WRITES.contains(other.cause)));
   }
 
   public String code() {

@@ -9,6 +9,8 @@ import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
 import io.mq.ctl.chaos.drive.schedule.ScheduleShrinker;
 import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
+import io.mq.ctl.chaos.judge.Cause;
+import io.mq.ctl.chaos.judge.Causes;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -20,16 +22,13 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
-import io.mq.ctl.support.finding.Status;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
 import io.mq.shared.history.Operation;
-import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,9 +88,8 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
     requireRange("--repeat", repeat, 1, Integer.MAX_VALUE);
     RunFolder folder = RunFolder.open(run.toRealPath());
     RunSpec spec = RunSpec.read(folder);
-    JsonObject verdict = folder.readVerdict();
-    List<String> kinds = verdict.texts("kinds");
-    if (kinds.isEmpty()) {
+    List<Cause> broken = Causes.broken(RunResult.judge(folder).verdict());
+    if (broken.isEmpty()) {
       throw ClusterException.usage(run + " has no violation; there is nothing to shrink.");
     }
     List<String> unset =
@@ -102,19 +100,13 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
               + String.join(", ", unset)
               + "; set them again, or the violation may not repeat.");
     }
-    // All of the user's tests fail with the same kind, so the one that failed has to fail again.
-    Optional<String> test =
-        verdict.objects("violations").stream()
-            .filter(_ -> spec.tests().isPresent())
-            .map(violation -> violation.text("topic", ""))
-            .findFirst();
     Schedule failing = ScheduleFile.readSaved(folder.schedule(), _ -> {});
     Trial trial = repeat(spec, failing, Files.createDirectories(folder.path().resolve("shrink")));
     ChaosLauncher launcher = ChaosCommand.launcher(this, trial);
     ScheduleShrinker shrinker =
         new ScheduleShrinker(
             spec.tests().isPresent() ? reached(failing, folder) : failing,
-            schedule -> fails(launcher.runOnce(trial.with(schedule), this::note), kinds, test),
+            schedule -> fails(launcher.runOnce(trial.with(schedule), this::note), broken),
             tries,
             time.millis(),
             this::note);
@@ -175,13 +167,10 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
     return choices.trial(runs, "shrink");
   }
 
-  private static boolean fails(RunResult result, List<String> kinds, Optional<String> test)
-      throws InterruptedException {
+  private static boolean fails(RunResult result, List<Cause> broken) throws InterruptedException {
     if (result.wasInterrupted()) {
       throw new InterruptedException();
     }
-    return result.verdict().status() == Status.VIOLATION
-        && !Collections.disjoint(result.verdict().kinds(), kinds)
-        && test.map(result.verdict().failedTests()::contains).orElse(true);
+    return Cause.overlap(broken, Causes.broken(result.verdict()));
   }
 }

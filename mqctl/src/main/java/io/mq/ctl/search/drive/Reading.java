@@ -16,6 +16,8 @@ import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
+import io.mq.ctl.chaos.judge.Cause;
+import io.mq.ctl.chaos.judge.Causes;
 import io.mq.ctl.chaos.judge.Doubt;
 import io.mq.ctl.chaos.judge.Facts;
 import io.mq.ctl.chaos.judge.Occasion;
@@ -309,13 +311,17 @@ public final class Reading {
 
   private Outcome failed(String reason) throws IOException {
     return outcome(Outcome.Kind.FAILED, words.symptom().orElseThrow().label(), reason, 0)
-        .signed(Signature.of(verdict, layout));
+        .signed(lines());
   }
 
   private Outcome unclear(String reason) throws IOException {
-    List<String> signature = new ArrayList<>(Signature.of(verdict, layout));
+    List<String> signature = new ArrayList<>(lines());
     signature.add("unclear: " + verdict.code());
     return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0).signed(signature);
+  }
+
+  private List<String> lines() {
+    return Causes.of(verdict, new EntryNames(layout)).stream().map(Cause::line).toList();
   }
 
   private Outcome back() throws IOException {

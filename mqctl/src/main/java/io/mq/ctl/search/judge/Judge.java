@@ -2,13 +2,13 @@ package io.mq.ctl.search.judge;
 
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.judge.Cause.Label;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
-import io.mq.ctl.search.model.Outcome.Label;
 import io.mq.ctl.search.model.Recipe;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;

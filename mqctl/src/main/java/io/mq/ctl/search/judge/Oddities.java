@@ -3,10 +3,10 @@ package io.mq.ctl.search.judge;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.events.SeenFailure.Absence;
+import io.mq.ctl.chaos.judge.Cause.Label;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Outcome;
-import io.mq.ctl.search.model.Outcome.Label;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import java.util.ArrayList;
@@ -121,9 +121,7 @@ public final class Oddities {
   }
 
   static List<String> lines(Label label, SeenFailure failure) {
-    return failure.names().stream()
-        .map(name -> Outcome.line(label.key, name, failure.key()))
-        .toList();
+    return failure.names().stream().map(name -> label.of(name, failure.key()).line()).toList();
   }
 
   private void add(Seen seen) {

@@ -2,6 +2,7 @@ package io.mq.ctl.search.model;
 
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.chaos.judge.Cause;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Remark.Why;
@@ -121,18 +122,28 @@ public record Outcome(
 
   /** Returns true if both have failed in one way, and with some words in common. */
   public boolean isLike(Outcome other) {
-    if (run.signature().isEmpty()
-        || other.run.signature().isEmpty()
-        || shows(Symptom.Kind.WRONG_RESULT::equals)) {
-      return symptom.filter(own -> other.symptom.filter(own::isLike).isPresent()).isPresent();
-    }
+    boolean isNamed =
+        run.signature().isEmpty()
+            || other.run.signature().isEmpty()
+            || shows(Symptom.Kind.WRONG_RESULT::equals);
     return shows(kind -> other.shows(kind::equals))
-        && !Collections.disjoint(
-            signature().stream().map(StableText::of).toList(),
-            other.signature().stream().map(StableText::of).toList());
+        && (isNamed
+            ? Cause.overlap(worstCause(), other.worstCause())
+            : Cause.overlap(causes(), other.causes()));
   }
 
-  /** Returns true if another run has shown nothing that this one has not. */
+  /** One bug of a replicated system breaks many rules, so only the worst one tells bugs apart. */
+  private List<Cause> worstCause() {
+    return symptom.stream()
+        .<Cause>map(it -> new Cause.Named(it.cause().replace('_', ' ')))
+        .toList();
+  }
+
+  private List<Cause> causes() {
+    return signature().stream().map(Cause::parse).toList();
+  }
+
+  /** Returns true if another run has shown nothing that an entry for this one would not name. */
   public boolean covers(Outcome other) {
     if (shows(Symptom.Kind.WRONG_RESULT::equals)) {
       return isLike(other);
@@ -141,45 +152,17 @@ public record Outcome(
       return false; // A test says the same whether one job is lost or all jobs are stuck.
     }
     List<String> errors = other.notes().lastingErrors();
-    List<String> own = FindingKey.failures(List.of(new FindingKey("here", signature())));
+    List<String> own =
+        identities(FindingKey.failures(List.of(new FindingKey("here", signature()))));
     return (errors.isEmpty()
             || notes().lastingErrors().isEmpty()
             || !Collections.disjoint(errors, notes().lastingErrors()))
-        && new FindingKey("there", other.signature())
-            .failures().stream()
-                .allMatch(line ->
-                    own.stream()
-                        .anyMatch(it -> FindingKey.matches(Label.cut(it), Label.cut(line))));
+        && identities(new FindingKey("there", other.signature()).failures()).stream()
+            .allMatch(cause -> own.stream().anyMatch(it -> FindingKey.matches(it, cause)));
   }
 
-  /**
-   * How a test has failed, as the start of a line of a signature. Teams keep such lines in their
-   * repositories, so these never change.
-   */
-  public enum Label {
-    NOT_BACK("NOT BACK"),
-    TEST_FAILS("TEST FAILS"),
-    WRONG_ANSWER("wrong answer"),
-    DOUBT("doubt");
-
-    public final String key;
-
-    Label(String key) {
-      this.key = key;
-    }
-
-    public boolean isOf(String line) {
-      return line.startsWith(key + ":");
-    }
-
-    /** A test that says the same may be a doubt in one trial, and keep failing in another. */
-    private static String cut(String line) {
-      return Stream.of(values())
-          .filter(it -> it.isOf(line))
-          .findFirst()
-          .map(it -> line.substring(it.key.length() + 1))
-          .orElse(line);
-    }
+  private static List<String> identities(List<String> lines) {
+    return lines.stream().map(Cause::parse).map(Cause::identity).toList();
   }
 
   /** A point that a node reached just before or after an outage at no point struck it. */
@@ -205,22 +188,15 @@ public record Outcome(
     return symptom.map(Symptom::kind).filter(test).isPresent();
   }
 
-  /** Returns a line for each thing that was wrong or in doubt, by which a team can accept it. */
+  /** Returns the line of each {@link Cause} that was wrong or in doubt. */
   public List<String> signature() {
-    return run.signature()
-        .orElseGet(() -> List.of(symptom.map(it -> line(text, "", it.clause())).orElse("unclear")));
+    return run.signature().orElseGet(() -> List.of(symptom.map(this::line).orElse("unclear")));
   }
 
-  /**
-   * Returns a line of a signature, such as {@code NOT BACK: test_pay: assert 503 == 200}.
-   *
-   * @param name of a test; may be empty. It becomes one word, so that a wildcard can stand for it
-   * @param words with which it has failed; may be empty
-   */
-  public static String line(String label, String name, String words) {
-    return Stream.of(name.strip().replaceAll("\\s+", "_"), StableText.ofFailure(words))
-        .filter(part -> !part.isEmpty())
-        .reduce(label, (start, part) -> start + ": " + part);
+  /** The oldest saved searches have no lines, but only these words. */
+  private String line(Symptom only) {
+    String words = StableText.ofFailure(only.clause());
+    return words.isEmpty() ? text : text + ": " + words;
   }
 
   /** Returns the same outcome with another signature. */

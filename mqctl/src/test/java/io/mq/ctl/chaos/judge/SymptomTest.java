@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.judge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.run.RunResult;
@@ -157,8 +158,8 @@ class SymptomTest {
               .orElseThrow());
     }
 
-    assertTrue(symptoms.get(0).isLike(symptoms.get(1)));
-    assertFalse(symptoms.get(0).isLike(symptoms.get(2)));
+    assertEquals(symptoms.get(0).cause(), symptoms.get(1).cause());
+    assertNotEquals(symptoms.get(0).cause(), symptoms.get(2).cause());
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.os.point.StableText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ class ReleasedEntriesIT {
 
   private static boolean accepts(String place, String written, String label, String failure) {
     return new AcceptedEntry(1, "search", place, List.of(written), "known")
-        .covers("db:kill", Outcome.line(label, "", failure));
+        .covers("db:kill", label + ": " + StableText.ofFailure(failure));
   }
 
   @ParameterizedTest

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.events.tests.CommandRun;
 import io.mq.ctl.chaos.events.tests.TestCase;
 import io.mq.ctl.chaos.events.tests.Traffic;
-import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.chaos.judge.Cause;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.FindingKey;
@@ -45,7 +45,7 @@ class AssertionsTest {
   private static FindingKey finding(TestCase failed) {
     CommandRun run =
         new CommandRun(1, List.of(), List.of(failed), Traffic.UNKNOWN, List.of(), 1, 2);
-    String line = Outcome.line("TEST FAILS", "", TestResult.quote(failed, run).key());
+    String line = Cause.Label.TEST_FAILS.of("", TestResult.quote(failed, run).key()).line();
     return new FindingKey("db:kill", List.of(line));
   }
 

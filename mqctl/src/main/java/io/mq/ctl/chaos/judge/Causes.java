@@ -1,4 +1,4 @@
-package io.mq.ctl.search.drive;
+package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Exit;
@@ -7,76 +7,101 @@ import io.mq.ctl.chaos.events.LogEvents.NewError;
 import io.mq.ctl.chaos.events.LogLine.Severity;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.SeenFailure;
-import io.mq.ctl.chaos.judge.Facts;
-import io.mq.ctl.chaos.judge.RunVerdict;
-import io.mq.ctl.chaos.judge.Symptom;
-import io.mq.ctl.chaos.judge.TestSymptom;
+import io.mq.ctl.chaos.judge.Cause.Label;
 import io.mq.ctl.chaos.judge.tests.Quote;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.os.point.StableText;
-import io.mq.ctl.search.model.Layout;
-import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.support.ErrorCause;
 import io.mq.shared.history.Operation;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * Lists everything that was wrong in a trial, in the lines that a team accepts. A verdict names
- * only the worst, and accepting that would hide the rest.
- *
- * <p>Teams keep these lines in their repositories, so a later release must write the same ones.
- * They consist of a label and the system's own words, without times, limits or the advice of mqctl.
+ * Lists everything that was wrong in a run. A verdict names only the worst, and accepting that
+ * would hide the rest.
  */
-final class Signature {
+public final class Causes {
+
+  /** How a cause names what may differ between two runs. By default, all nodes are alike. */
+  public interface Names {
+    default String service(String node) {
+      return "a node";
+    }
+
+    /** Returns the name of a command of the user, or nothing if there is only one. */
+    default String command(String name) {
+      return name;
+    }
+
+    /** Returns a program's own words without the folders of this machine. */
+    default String portable(String text) {
+      return text;
+    }
+  }
 
   private static final Set<String> TOLD_IN_DETAIL =
       Set.of("TEST_FAILED", "ASSERTION_FAILED", "EXITED", "BUG_LOGGED");
-  private static final Set<String> OF_TESTS = Set.of("NOT BACK", "TEST FAILS", "HANGS");
 
   private final RunVerdict verdict;
   private final Facts facts;
-  private final Layout layout;
+  private final Names names;
   private final List<Operation> ended;
-  private final SortedSet<String> lines = new TreeSet<>();
+  private final SortedMap<String, Cause> byLine = new TreeMap<>();
 
-  private Signature(RunVerdict verdict, Layout layout) {
+  private Causes(RunVerdict verdict, Names names) {
     this.verdict = verdict;
     this.facts = verdict.facts();
-    this.layout = layout;
+    this.names = names;
     ended = facts.endedTests();
   }
 
-  /** Returns the lines of a violation, or the wrong answers in a run that is none. */
-  static List<String> of(RunVerdict verdict, Layout layout) {
-    Signature signature = new Signature(verdict, layout);
-    verdict.symptom().ifPresent(signature::addViolations);
-    signature.addWrongAnswers();
-    return signature.lines.stream().map(signature::withDeadThread).toList();
+  /** Returns the causes of a violation, or the wrong answers in a run that is none. */
+  public static List<Cause> of(RunVerdict verdict, Names names) {
+    Causes causes = new Causes(verdict, names);
+    verdict.symptom().ifPresent(causes::addViolations);
+    causes.addWrongAnswers();
+    return causes.byLine.values().stream().map(causes::withDeadThread).toList();
+  }
+
+  /**
+   * Returns what a violation has broken, and nothing for another verdict. Other faults make a test
+   * print other orders and keys, so this leaves out all words.
+   */
+  public static List<Cause> broken(RunVerdict verdict) {
+    Causes causes = new Causes(verdict, new Names() {});
+    verdict.symptom().ifPresent(causes::addViolations);
+    return causes.byLine.values().stream().map(Cause::withoutWords).toList();
+  }
+
+  private void add(Cause cause) {
+    byLine.put(cause.line(), cause);
   }
 
   /**
    * A test says the same of all bugs that leave a service running but deaf. An exception that has
    * ended one of its threads tells them apart. One that was handled comes and goes by chance.
    */
-  private String withDeadThread(String line) {
+  private Cause withDeadThread(Cause cause) {
     Optional<ErrorCause> death =
         facts.evidence().all(NewError.class).stream()
             .filter(it -> it.severity() == Severity.UNCAUGHT)
             .min(Comparator.comparingLong(NewError::time))
             .map(it -> ErrorCause.ofReport(it.line(), List.of(it.place())));
-    return death.isPresent() && OF_TESTS.stream().anyMatch(line::startsWith)
-        ? line + " " + stable("[" + death.get().asEarlier() + "]")
-        : line;
+    return death.isPresent()
+            && cause instanceof Cause.Failed failed
+            && failed.label() != Label.WRONG_ANSWER
+        ? new Cause.Failed(
+            failed.label(),
+            failed.test(),
+            failed.words(),
+            stable("[" + death.get().asEarlier() + "]"))
+        : cause;
   }
 
   private void addViolations(Symptom symptom) {
@@ -85,37 +110,31 @@ final class Signature {
     exits.forEach(this::addExit);
     verdict.kinds().stream()
         .filter(kind -> !TOLD_IN_DETAIL.contains(kind))
-        .forEach(kind -> lines.add(kind.replace('_', ' ')));
+        .forEach(kind -> add(new Cause.Named(kind.replace('_', ' '))));
     facts.history().report().violations().stream()
         .filter(it -> TestsWorkload.ASSERT.is(it.operations().getFirst()))
-        .forEach(it -> lines.add("ASSERTION FAILS: " + portable(it.topic())));
+        .forEach(it -> add(new Cause.Assertion(names.portable(it.topic()))));
     List<BugLine> bugs = facts.evidence().all(BugLine.class);
-    bugs.forEach(it -> lines.add(service(it.node()) + " LOGS A BUG: " + stable(it.words())));
+    bugs.forEach(it -> add(new Cause.LoggedBug(names.service(it.node()), stable(it.words()))));
     // A trial ends at either, so it is chance what else is missing or failing at that moment.
     if (exits.isEmpty() && bugs.isEmpty()) {
       facts.evidence().all(MissingNode.class).stream()
           .filter(it -> !it.isExcused())
-          .forEach(it -> lines.add("NOT BACK: " + service(it.node()) + " is not ready"));
+          .map(it -> names.service(it.node()) + " is not ready")
+          .forEach(words -> add(new Cause.Failed(Label.NOT_BACK, "", words, "")));
       addTests(symptom);
     }
-    if (lines.isEmpty() || symptom.kind() == Symptom.Kind.UNAVAILABLE) {
-      lines.add(symptom.label());
+    if (byLine.isEmpty() || symptom.kind() == Symptom.Kind.UNAVAILABLE) {
+      add(Cause.parse(symptom.label()));
     }
   }
 
   private void addExit(Exit exit) {
-    lines.add(
-        service(exit.node())
-            + " EXITS"
-            + (exit.code() == Exit.UNKNOWN ? "" : " with " + exit.code())
-            + exit.cause().map(words -> ": " + stable(words)).orElse(""));
-  }
-
-  /** It is chance which of some equal nodes fails first. */
-  private String service(String node) {
-    return layout.hasOneProgram() && layout.services().size() > 1
-        ? "a node"
-        : layout.service(node).group();
+    add(
+        new Cause.Exited(
+            names.service(exit.node()),
+            Optional.of(exit.code()).filter(it -> it != Exit.UNKNOWN),
+            exit.cause().map(this::stable)));
   }
 
   private void addTests(Symptom symptom) {
@@ -136,22 +155,25 @@ final class Signature {
   }
 
   private void addTest(Operation test, boolean isAnswer) {
-    String command = layout.load() == Layout.Load.TEMPLATE ? test.topic() : "";
+    String command = names.command(test.topic());
     if (TestEnd.of(test) == TestEnd.HUNG) {
-      lines.add(Outcome.line("HANGS", command, ""));
+      add(Label.HANGS.of(command, ""));
       return;
     }
-    String label = isAnswer ? "TEST FAILS" : "NOT BACK";
+    Label label = isAnswer ? Label.TEST_FAILS : Label.NOT_BACK;
     boolean isLatest =
         ended.stream()
             .filter(it -> it.topic().equals(test.topic()) && it.op() > test.op())
             .allMatch(it -> Set.of(TestEnd.PASSED, TestEnd.HUNG).contains(TestEnd.of(it)));
-    List<String> cases =
+    List<Cause> cases =
         facts.evidence().all(Course.CaseQuote.class).stream()
             .filter(it -> it.command().equals(test.topic()) && it.isLatest() == isLatest)
-            .map(it -> line(label, it.name(), it.quote()))
+            .map(it -> failed(label, it.name(), it.quote()))
             .toList();
-    lines.addAll(cases.isEmpty() ? List.of(line(label, command, words(test))) : cases);
+    if (cases.isEmpty()) {
+      add(failed(label, command, words(test)));
+    }
+    cases.forEach(this::add);
   }
 
   private String words(Operation test) {
@@ -166,36 +188,22 @@ final class Signature {
 
   /** A wrong answer during the outage is another bug than the failure that follows it. */
   private void addWrongAnswers() {
-    List<String> known = new ArrayList<>(lines);
+    List<String> known = List.copyOf(byLine.keySet());
     facts.evidence().all(SeenFailure.class).stream()
         .filter(it -> it.sign().isAnswered())
-        .flatMap(it -> it.names().stream().map(name -> line("", name, it.key())))
-        .filter(words -> known.stream().noneMatch(it -> it.endsWith(words)))
-        .forEach(words -> lines.add("wrong answer" + words));
+        .flatMap(it -> it.names().stream().map(name -> failed(Label.WRONG_ANSWER, name, it.key())))
+        .filter(cause ->
+            known.stream()
+                .noneMatch(
+                    it -> it.endsWith(cause.line().substring(Label.WRONG_ANSWER.key.length()))))
+        .forEach(this::add);
   }
 
-  private static String line(String label, String name, String words) {
-    return Outcome.line(label, portable(name), portable(words));
+  private Cause failed(Label label, String test, String words) {
+    return label.of(names.portable(test), names.portable(words));
   }
 
-  private static String stable(String words) {
-    return StableText.ofFailure(portable(words));
-  }
-
-  /** Replaces the folders that differ between two checkouts or machines. */
-  private static String portable(String text) {
-    String result = replaced(text, Path.of("").toAbsolutePath().toString(), ".");
-    result =
-        replaced(
-            result,
-            Optional.ofNullable(System.getenv("XDG_STATE_HOME")).orElse(""),
-            "~/.local/state");
-    return replaced(result, System.getProperty("user.home"), "~");
-  }
-
-  private static String replaced(String text, String folder, String name) {
-    return folder.length() < 2
-        ? text
-        : text.replaceAll("(?<![\\w.])" + Pattern.quote(folder) + "(?![\\w.-])", name);
+  private String stable(String words) {
+    return StableText.ofFailure(names.portable(words));
   }
 }

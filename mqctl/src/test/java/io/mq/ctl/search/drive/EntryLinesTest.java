@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.run.RunResult;
+import io.mq.ctl.chaos.judge.Cause;
+import io.mq.ctl.chaos.judge.Causes;
 import io.mq.ctl.chaos.judge.RecordedRuns;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.store.RunFolder;
@@ -21,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Teams keep these lines in their repositories, so changing one breaks their builds. */
-class SignatureTest {
+class EntryLinesTest {
 
   @ParameterizedTest
   @CsvSource(
@@ -43,7 +45,12 @@ class SignatureTest {
     RunVerdict verdict = RunResult.judge(new RunFolder(folder)).verdict();
     Model model = new Model("three services", 100).service("db", 1, true).service("web", 2, false);
 
-    assertEquals(lines, Signature.of(verdict, model.layout()).toString());
+    assertEquals(
+        lines,
+        Causes.of(verdict, new EntryNames(model.layout())).stream()
+            .map(Cause::line)
+            .toList()
+            .toString());
   }
 
   @Test
