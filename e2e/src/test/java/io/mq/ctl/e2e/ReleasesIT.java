@@ -209,7 +209,9 @@ class ReleasesIT {
       String again = RunSpec.read(folder).command("small.yaml");
       assertTrue(again.contains(Tool.naiveProgram() + " -c 2 --rate 40"), again);
       assertTrue(
-          Causes.broken(RunResult.judge(folder).verdict()).contains(new Cause.Named("LOST")));
+          Files.exists(folder.evidence())
+              ? Causes.broken(RunResult.judge(folder).verdict()).contains(new Cause.Named("LOST"))
+              : folder.readVerdict().texts("kinds").contains("LOST"));
       assertEquals(1, ScheduleFile.readSaved(folder.schedule(), _ -> {}).faults().size());
     }
   }

@@ -152,7 +152,7 @@ public final class SimulatedSearch {
     return List.copyOf(entries);
   }
 
-  /** Begins a call. {@link ReplayTest} shows that reading its entries would give the same. */
+  /** Begins a call. {@link ReplayIT} shows that reading its entries would give the same. */
   private SimulatedSearch beginAgain() {
     entries.addAll(loop.drain());
     return begin(saved());

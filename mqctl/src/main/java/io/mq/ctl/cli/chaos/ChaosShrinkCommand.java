@@ -11,6 +11,7 @@ import io.mq.ctl.chaos.drive.trial.Subject;
 import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.chaos.judge.Cause;
 import io.mq.ctl.chaos.judge.Causes;
+import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.checker.workload.TestsWorkload.Phase;
 import io.mq.ctl.cli.base.BaseCommand;
@@ -22,6 +23,7 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.host.SharedImages;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
+import io.mq.ctl.support.finding.Status;
 import io.mq.shared.config.ConfigException;
 import io.mq.shared.history.History;
 import io.mq.shared.history.HistoryEvent.FaultEvent;
@@ -29,11 +31,13 @@ import io.mq.shared.history.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -88,10 +92,10 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
     requireRange("--repeat", repeat, 1, Integer.MAX_VALUE);
     RunFolder folder = RunFolder.open(run.toRealPath());
     RunSpec spec = RunSpec.read(folder);
-    List<Cause> broken = Causes.broken(RunResult.judge(folder).verdict());
-    if (broken.isEmpty()) {
-      throw ClusterException.usage(run + " has no violation; there is nothing to shrink.");
-    }
+    Predicate<RunVerdict> isAlike =
+        failingAlike(folder)
+            .orElseThrow(() ->
+                ClusterException.usage(run + " has no violation; there is nothing to shrink."));
     List<String> unset =
         spec.variables().stream().filter(name -> System.getenv(name) == null).toList();
     if (!unset.isEmpty()) {
@@ -106,7 +110,7 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
     ScheduleShrinker shrinker =
         new ScheduleShrinker(
             spec.tests().isPresent() ? reached(failing, folder) : failing,
-            schedule -> fails(launcher.runOnce(trial.with(schedule), this::note), broken),
+            schedule -> fails(launcher.runOnce(trial.with(schedule), this::note), isAlike),
             tries,
             time.millis(),
             this::note);
@@ -167,10 +171,26 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
     return choices.trial(runs, "shrink");
   }
 
-  private static boolean fails(RunResult result, List<Cause> broken) throws InterruptedException {
+  /** Returns a test of whether another run has the violation of a saved one, if that has any. */
+  private static Optional<Predicate<RunVerdict>> failingAlike(RunFolder folder) throws IOException {
+    if (Files.exists(folder.evidence())) {
+      List<Cause> broken = Causes.broken(RunResult.judge(folder).verdict());
+      return broken.isEmpty()
+          ? Optional.empty()
+          : Optional.of(other -> Cause.overlap(broken, Causes.broken(other)));
+    }
+    // Releases up to 0.6 saved no evidence, so only the kinds of their violations are known.
+    List<String> kinds = folder.readVerdict().texts("kinds");
+    return kinds.isEmpty()
+        ? Optional.empty()
+        : Optional.of(other -> !Collections.disjoint(kinds, other.kinds()));
+  }
+
+  private static boolean fails(RunResult result, Predicate<RunVerdict> isAlike)
+      throws InterruptedException {
     if (result.wasInterrupted()) {
       throw new InterruptedException();
     }
-    return Cause.overlap(broken, Causes.broken(result.verdict()));
+    return result.verdict().status() == Status.VIOLATION && isAlike.test(result.verdict());
   }
 }

@@ -39,7 +39,7 @@ record Division(Knowledge known, Plan plan) {
     }
     if (attempt.isStorm()) {
       Move.Storm storm = attempt.moves().getFirst().storm().orElseThrow();
-      return dealt(storm.situation().ordinal() + (int) storm.variant());
+      return dealt(known.layout.situations().indexOf(storm.situation()) + (int) storm.variant());
     }
     if (attempt.isCell()) {
       return dealt(Outage.likeliestFirst().indexOf(attempt.outage()) + column(attempt));

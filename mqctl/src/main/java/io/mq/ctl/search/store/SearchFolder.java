@@ -183,18 +183,18 @@ public final class SearchFolder implements Closeable {
         log.accept(refusal(earlier, "another process works on it"));
         continue;
       }
-      switch (sequel(earlier, call, log)) {
+      return switch (sequel(earlier, call, log)) {
         case Sequel.Continued continued -> {
           new RunFolder(earlier.path()).linkAsLatest();
           SearchFolder folder = begin(earlier.path(), lock.get(), call, salt, continued);
           folder.head.write(folder.path);
-          return folder;
+          yield folder;
         }
         case Sequel.Replaced(Saved start) -> {
           lock.get().close();
-          return create(runs, call, salt, start);
+          yield create(runs, call, salt, start);
         }
-      }
+      };
     }
     candidates.stream()
         .limit(1)

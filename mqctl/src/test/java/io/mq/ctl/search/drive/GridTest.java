@@ -256,7 +256,7 @@ class GridTest {
     List<String> words = new ArrayList<>();
     for (int left = 1 + random.nextInt(3); left > 0; left--) {
       String service = NODES.get(random.nextInt(nodes)).name();
-      String fault = Outage.values()[random.nextInt(Outage.values().length)].word();
+      String fault = List.of(Outage.values()).get(random.nextInt(Outage.values().length)).word();
       words.add(
           switch (random.nextInt(8)) {
             case 0 -> fault + " before reply GET /";

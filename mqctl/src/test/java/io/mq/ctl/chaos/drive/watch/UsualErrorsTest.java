@@ -80,6 +80,7 @@ class UsualErrorsTest {
         ValueError: order 2 is invalid
         ERROR GET /health 503
         "GET /errors HTTP/1.1" 200
+        paying for order 3
         Traceback (most recent call last):
           File "/app/shop.py", line 7, in pay
             raise TimeoutError()

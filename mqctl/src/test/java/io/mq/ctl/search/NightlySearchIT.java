@@ -22,7 +22,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A search whose inputs change before each of its calls. */
-class NightlySearchTest {
+class NightlySearchIT {
 
   private static final Options OPTIONS = SimulatedSearch.options("", "points");
   private static final String MISSED =

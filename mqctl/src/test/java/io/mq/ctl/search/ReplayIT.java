@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The law: after each job, the entries that a search has saved fold to the state that it has. With
  * {@code -Dreplay.seeds=N}, it is tried on more systems.
  */
-class ReplayTest {
+class ReplayIT {
 
   /** Reads the new entries of a search as a later call would, and compares. */
   private static final class Follower implements Consumer<SimulatedSearch> {
