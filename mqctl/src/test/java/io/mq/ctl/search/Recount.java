@@ -176,7 +176,11 @@ final class Recount {
               .results()
               .mapToInt(it -> Integer.parseInt(it.group()))
               .sum();
-      assertEquals(number(counts.group(2), 0), number(counts.group(1), 0) + others, screen);
+      JsonObject points = json.object("points");
+      assertEquals(points.number("not_reached_again") + points.number("skipped"), others, screen);
+      // Only a verdict that is not OK leaves points without a result, and it counts trials instead.
+      int open = number(counts.group(2), 0) - number(counts.group(1), 0) - others;
+      assertTrue(json.text("verdict").equals("OK") ? open == 0 : open >= 0, screen);
     }
   }
 }
