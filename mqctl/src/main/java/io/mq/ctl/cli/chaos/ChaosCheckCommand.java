@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -118,25 +119,15 @@ final class ChaosCheckCommand extends JudgingCommand {
 
   @Override
   protected ExitCode run() throws Exception {
-    return junit.around("chaos check", this::check);
+    return junit.around("chaos check", this::checkAll);
   }
 
-  private ExitCode check() throws IOException, ConfigException {
-    if (files.stream().anyMatch(Shards::isSearch)) {
-      return checkShards();
-    }
-    if (accept.path != null) {
-      throw ClusterException.usage("--accept is only for the shards of a search; leave it out.");
-    }
-    return checkAll();
-  }
-
-  private ExitCode checkShards() throws IOException, ConfigException {
+  private ExitCode checkShards(List<Path> folders) throws IOException, ConfigException {
     if (hasOptionsOfHistory()) {
       throw ClusterException.usage(
           "shards are judged with the options of their search; give only --accept and --junit.");
     }
-    SearchResult result = ShardCheck.run(files, accept.read("search"));
+    SearchResult result = ShardCheck.run(folders, accept.read("search"));
     for (Case each : result.cases(false)) {
       junit.add(each);
     }
@@ -148,18 +139,32 @@ final class ChaosCheckCommand extends JudgingCommand {
     return workload != null || minimum != null || !options().isEmpty();
   }
 
-  private ExitCode checkAll() throws IOException {
+  private ExitCode checkAll() throws IOException, ConfigException {
     Optional<String> name =
         Optional.ofNullable(workload).map(each -> Workloads.named(each).nameInHistory());
     Map<String, String> options = options();
     Set<ExitCode> verdicts = EnumSet.noneOf(ExitCode.class);
     Optional<ExitCode> refusal = Optional.empty();
-    for (Path file : files) {
+    List<Path> shards = files.stream().filter(Shards::isSearch).toList();
+    if (accept.path != null && shards.isEmpty()) {
+      throw ClusterException.usage("--accept is only for the shards of a search; leave it out.");
+    }
+    // The first shard stands for them all.
+    List<Path> items =
+        Stream.concat(files.stream().filter(it -> !shards.contains(it)), shards.stream().limit(1))
+            .toList();
+    for (Path file : items) {
       try {
-        verdicts.add(
-            Files.isDirectory(file) ? checkRun(RunFolder.open(file)) : check(file, name, options));
+        if (shards.contains(file)) {
+          verdicts.add(checkShards(shards));
+        } else {
+          verdicts.add(
+              Files.isDirectory(file)
+                  ? checkRun(RunFolder.open(file))
+                  : check(file, name, options));
+        }
       } catch (IOException | ClusterException e) {
-        if (files.size() == 1 || Thread.currentThread().isInterrupted()) {
+        if (items.size() == 1 || Thread.currentThread().isInterrupted()) {
           throw e;
         }
         ErrorHandler.print(e, err());

@@ -18,7 +18,6 @@ public final class Replay {
   }
 
   private final Acceptance acceptance;
-  private Optional<Entry.Call> call = Optional.empty();
 
   /** Those before the current call. */
   private Saved before = Saved.START;
@@ -49,7 +48,6 @@ public final class Replay {
         State begun = new State(next.layout(), next.options(), saved());
         begun.accept(acceptance.of(next));
         state = Optional.of(begun);
-        call = Optional.of(next);
       }
       case Entry.Event event ->
           state.orElseThrow(() -> new IllegalArgumentException("no call has begun")).apply(event);
@@ -64,11 +62,6 @@ public final class Replay {
   /** Returns the conclusions from all entries so far. */
   public Saved saved() {
     return state.map(State::saved).orElse(before);
-  }
-
-  /** Returns the latest call, if one has begun. */
-  public Optional<Entry.Call> call() {
-    return call;
   }
 
   /** Returns a view of the current call; empty between calls. */

@@ -34,18 +34,14 @@ public final class Shards {
   }
 
   /**
-   * Opens some folders. A pattern such as {@code runs/*} also gives the link {@code latest} and
-   * what an earlier check has made, so those are passed over.
+   * Opens the folders of some searches. A pattern such as {@code runs/*} also gives the link {@code
+   * latest} and what an earlier check has made, so those are passed over.
    *
    * @throws ClusterException unless they are shards of one search
    */
   public static Shards open(List<Path> folders) throws IOException {
     Map<Path, Path> distinct = new LinkedHashMap<>();
     for (Path folder : folders) {
-      if (!isSearch(folder)) {
-        throw ClusterException.usage(
-            folder + " is not the folder of a search; check it apart from the shards.");
-      }
       distinct.putIfAbsent(folder.toRealPath(), folder);
     }
     List<Part> parts = new ArrayList<>();

@@ -137,7 +137,6 @@ class ShardsTest {
 
     assertTrue(refusal(first, shard(2, 2, "commit 2", HOURS)).contains("of the same commit"));
     assertTrue(refusal(first, shard(3, 3, "commit 1", HOURS)).endsWith("the other shard 3/3."));
-    assertTrue(refusal(first, top).contains("is not the folder of a search"));
     Files.delete(first.resolve(SearchFolder.STATE));
     assertTrue(refusal(first).endsWith("copy the whole folder of each shard."));
   }
