@@ -17,8 +17,10 @@ class CommandModelIT {
 
   static LongStream seeds() {
     String[] range = System.getProperty("model.seeds", "1..24").split("\\.\\.", -1);
-    return LongStream.rangeClosed(
-        Long.parseLong(range[0]), Long.parseLong(range[range.length - 1]));
+    return LongStream.concat(
+        LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[range.length - 1])),
+        // These remove the leader while its best follower is isolated, or has been killed.
+        LongStream.of(172, 811));
   }
 
   @ParameterizedTest(name = "seed {0}")

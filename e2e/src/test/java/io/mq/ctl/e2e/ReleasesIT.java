@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.Releases;
 import io.mq.ctl.RequiredProgram;
-import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.drive.run.RunSpec;
 import io.mq.ctl.chaos.drive.schedule.ScheduleFile;
-import io.mq.ctl.chaos.judge.Cause;
-import io.mq.ctl.chaos.judge.Causes;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.crash.store.Checkpoint;
 import io.mq.ctl.support.LocalFiles;
@@ -208,10 +205,7 @@ class ReleasesIT {
       RunFolder folder = RunFolder.open(run);
       String again = RunSpec.read(folder).command("small.yaml");
       assertTrue(again.contains(Tool.naiveProgram() + " -c 2 --rate 40"), again);
-      assertTrue(
-          Files.exists(folder.evidence())
-              ? Causes.broken(RunResult.judge(folder).verdict()).contains(new Cause.Named("LOST"))
-              : folder.readVerdict().texts("kinds").contains("LOST"));
+      assertTrue(folder.readVerdict().texts("kinds").contains("LOST"));
       assertEquals(1, ScheduleFile.readSaved(folder.schedule(), _ -> {}).faults().size());
     }
   }

@@ -2,7 +2,10 @@ package io.mq.ctl.cluster.change;
 
 import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
+import io.mq.ctl.cluster.admin.ClusterHealth;
 import io.mq.ctl.cluster.admin.NodeHealth;
+import io.mq.ctl.cluster.explain.Connections;
+import io.mq.ctl.cluster.fault.FaultList;
 import io.mq.ctl.cluster.state.ClusterState;
 import io.mq.ctl.cluster.state.NodeRecord;
 import io.mq.ctl.support.ClusterException;
@@ -15,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /**
  * Asks the leader to add and remove members. Every step can be repeated, so an interrupted change
@@ -68,7 +72,7 @@ final class MembershipChange {
   void removeMembers(List<NodeId> nodes) {
     NodeHealth leader = cluster.leader();
     if (nodes.contains(leader.id())) {
-      Optional<NodeId> target = transferTarget(leader.state().orElseThrow(), nodes);
+      Optional<NodeId> target = transferTarget(leader, nodes);
       if (target.isPresent()) {
         NodeHealth next = cluster.transferLeader(target, timeoutMillis);
         progress.node(next.id(), "is the new leader instead of " + leader.id());
@@ -78,14 +82,30 @@ final class MembershipChange {
     nodes.forEach(node -> progress.node(node, "is no longer a member"));
   }
 
-  /** The remaining voter with the most complete log. */
-  private static Optional<NodeId> transferTarget(AdminState leader, List<NodeId> leaving) {
-    return leader.followers().stream()
+  /**
+   * Returns the remaining voter with the most complete log, of those that can win an election. The
+   * leader still calls a follower active that was killed or cut off a moment ago.
+   */
+  private Optional<NodeId> transferTarget(NodeHealth leader, List<NodeId> leaving) {
+    AdminState state = leader.state().orElseThrow();
+    ClusterHealth health = cluster.health();
+    Connections links =
+        new Connections(health.nodes(), FaultList.of(cluster, health, admin).enforced());
+    List<NodeId> voters =
+        health.nodes().stream()
+            .map(NodeHealth::id)
+            .filter(node -> state.suffrage(node.toString()).equals("voter"))
+            .toList();
+    Predicate<NodeId> reachesMajority =
+        node ->
+            2 * voters.stream().filter(it -> it.equals(node) || links.connected(node, it)).count()
+                > voters.size();
+    return state.followers().stream()
         .filter(AdminState.Follower::active)
         .sorted(Comparator.comparingLong(AdminState.Follower::matchIndex).reversed())
         .flatMap(follower -> NodeId.parse(follower.node()).stream())
-        .filter(node -> !leaving.contains(node))
-        .filter(node -> leader.suffrage(node.toString()).equals("voter"))
+        .filter(node -> voters.contains(node) && !leaving.contains(node))
+        .filter(node -> links.connected(node, leader.id()) && reachesMajority.test(node))
         .findFirst();
   }
 

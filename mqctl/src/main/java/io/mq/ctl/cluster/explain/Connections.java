@@ -26,7 +26,7 @@ public final class Connections {
   }
 
   /** Returns true if two nodes can reach each other. */
-  boolean connected(NodeId one, NodeId other) {
+  public boolean connected(NodeId one, NodeId other) {
     return passes(one, other) && passes(other, one);
   }
 
@@ -42,10 +42,11 @@ public final class Connections {
     return blocks(from, Direction.OUT, to) || blocks(to, Direction.IN, from);
   }
 
+  /** A connection carries messages both ways, whichever of the two nodes has opened it. */
   private boolean linkIsUp(NodeId from, NodeId to) {
     return answering.get(from).stream()
         .filter(link -> link.peer().equals(to.toString()))
-        .allMatch(AdminState.Link::outgoing);
+        .allMatch(link -> link.outgoing() || link.incoming());
   }
 
   private boolean blocks(NodeId node, Direction way, NodeId peer) {

@@ -181,6 +181,15 @@ class DiagnosisTest {
   }
 
   @Test
+  void a_node_that_has_just_started_is_reached_over_the_connection_that_it_has_opened() {
+    broken = List.of(new AdminState.Link("n1", false, true, Optional.empty(), Optional.empty()));
+    up(2, "LEADER", 4, 100);
+
+    assertEquals("n2 leads term 4 and can commit.", diagnose().verdict());
+    assertFalse(diagnose().reasons().toString().contains("does not reach"));
+  }
+
+  @Test
   void a_connected_leader_can_commit() {
     up(2, "LEADER", 4, 100);
     assertEquals(
