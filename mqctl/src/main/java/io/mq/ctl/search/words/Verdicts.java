@@ -64,27 +64,28 @@ record Verdicts(SearchResult summary, Progress progress) {
       noKill().ifPresent(entries::add);
     }
     entries.sort(Comparator.comparing(entry -> entry.status() != Status.VIOLATION));
-    if (!entries.isEmpty()) {
-      return List.copyOf(entries);
-    }
+    return entries.isEmpty() ? List.of(withoutFindings()) : List.copyOf(entries);
+  }
+
+  /** Returns the verdict of a search that has nothing left to do, and has found nothing. */
+  private Finding withoutFindings() {
     if (!summary.shard.isWhole()) {
-      return List.of(
-          ok(
-              "Shard %s has found nothing in its share of the trials. Only mqctl chaos check on the folders of all shards gives the verdict of the search."
-                  .formatted(summary.shard)));
+      return ok(
+          "Shard "
+              + summary.shard
+              + " has found nothing in its share of the trials. Only mqctl chaos check on the"
+              + " folders of all shards gives the verdict of the search.");
     }
     if (!progress.unknownPoints().isEmpty()) {
-      return List.of(
-          untested(
-              "These values of --only match no request or file operation that the search has seen: "
-                  + Words.some(progress.unknownPoints())
-                  + "."));
+      return untested(
+          "These values of --only match no request or file operation that the search has seen: "
+              + Words.some(progress.unknownPoints())
+              + ".");
     }
     Finding good = ofGoodTable();
-    return List.of(
-        good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
-            ? ok(good.reason() + " " + summary.failures.questions())
-            : good);
+    return good.status() == Status.OK && progress.layout().load() == Layout.Load.TESTS
+        ? ok(good.reason() + " " + summary.failures.questions())
+        : good;
   }
 
   /** An OK would read as if the system had come back from the plainest of all outages. */
