@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.mq.ctl.chaos.events.Cued.FaultMissed;
 import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Replay;
 import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Shard;
+import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.support.finding.Status;
 import java.util.ArrayList;
@@ -124,6 +127,56 @@ class ShardLawsIT {
       assertEquals(Status.OK, whole.call(Stories.HOURS).status(), whole.verdict());
       assertEquals(!wasTried, struck(whole.jobs, "REFUND"), "the whole search does the rest");
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void points_that_their_shard_has_given_up_are_not_open_again(long seed) {
+    Model model = Stories.soundShop();
+    for (String command : List.of("PING", "AUTH", "HELLO")) {
+      model.at("n1", 400, "reply " + command + " on 5432 to web");
+    }
+    List<SimulatedSearch> shards = new ArrayList<>();
+    for (int number = 1; number <= 2; number++) {
+      shards.add(
+          new SimulatedSearch(model, 10 * seed + number, OPTIONS.in(new Shard(number, 2)))
+              .rewriting(ShardLawsIT::withoutGreetings)
+              .call(Stories.HOURS));
+    }
+
+    assertEquals(List.of(), merged(model, shards).progress().open());
+  }
+
+  /** Lets three of the points come only in runs without faults. */
+  private static Result withoutGreetings(Task.Script script, Result run) {
+    boolean waitsForOne =
+        script.moves().stream()
+            .flatMap(it -> it.aim().stream())
+            .anyMatch(it -> it.point().matches("reply (PING|AUTH|HELLO) .*"));
+    if (!waitsForOne) {
+      return run;
+    }
+    Result.Sights seen = run.sights();
+    return new Result(
+        run.outcome(),
+        true,
+        false,
+        run.tookMillis(),
+        new Result.Faults(List.of(), List.of(new FaultMissed(0, 0, true, "never came")), false, 0),
+        run.tests(),
+        new Result.Sights(
+            seen.points().stream()
+                .filter(it -> !it.point().name().matches("reply (PING|AUTH|HELLO) .*"))
+                .toList(),
+            false,
+            seen.starts(),
+            seen.readyNanos(),
+            seen.loadEndNanos(),
+            false,
+            seen.ended(),
+            seen.empty(),
+            seen.topology()),
+        run.observed());
   }
 
   private static boolean struck(List<SimulatedSearch.Running> jobs, String point) {

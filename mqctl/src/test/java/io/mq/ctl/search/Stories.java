@@ -76,7 +76,8 @@ public final class Stories {
         Optional.of(Outdated.NONE.plus(List.of(keys), places)),
         start.journal(),
         start.observations(),
-        0);
+        0,
+        Map.of());
   }
 
   /** Returns the name of a service, and its cells. */

@@ -12,6 +12,7 @@ import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Service;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -44,6 +45,8 @@ public final class Knowledge {
 
     List<Ledger.Tally> tallies();
 
+    Map<String, Integer> misses();
+
     Trust.Saved trust();
 
     Oddities.Saved oddities();
@@ -62,7 +65,7 @@ public final class Knowledge {
     this.options = options;
     baseline = new Baseline(saved.calm(), layout, options);
     safety = new ParallelSafety(saved.company(), layout);
-    ledger = new Ledger(saved.tallies());
+    ledger = new Ledger(saved.tallies(), saved.misses());
     trust = new Trust(saved.trust());
     oddities = new Oddities(saved.oddities());
     journal = new Journal(saved.journal());

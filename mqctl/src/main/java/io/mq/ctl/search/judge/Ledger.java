@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** What has become of each attempt that has run. It has at most one entry for each. */
@@ -75,10 +76,18 @@ public final class Ledger {
   private final Map<String, Integer> missesByPoint = new HashMap<>();
   private final Map<String, Integer> strikesByPoint = new HashMap<>();
 
-  Ledger(List<Tally> saved) {
+  Ledger(List<Tally> saved, Map<String, Integer> misses) {
     for (Tally tally : saved) {
       put(tally, Math.max(1, tally.runs()));
     }
+    misses.forEach((point, count) -> missesByPoint.merge(point, count, Math::max));
+  }
+
+  /**
+   * Returns how often each point has not come. A tally has only the latest result, and so fewer.
+   */
+  public Map<String, Integer> allMisses() {
+    return new TreeMap<>(missesByPoint);
   }
 
   public List<Tally> all() {

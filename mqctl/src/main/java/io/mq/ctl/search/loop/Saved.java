@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  * @param spentMillis by the names of the shares
  * @param outdated absent unless it has inherited from a search of other inputs, or a closed one
  * @param lastRun the number of the latest run; 0 in those of old releases
+ * @param misses by the keys of the points; empty in those of old releases
  */
 public record Saved(
     Baseline.Saved calm,
@@ -52,7 +53,8 @@ public record Saved(
     Optional<Outdated> outdated,
     List<Journal.Entry> journal,
     Observations observations,
-    int lastRun)
+    int lastRun,
+    Map<String, Integer> misses)
     implements Knowledge.Saved {
 
   /** A search that has not begun. */
@@ -72,7 +74,8 @@ public record Saved(
         outdated,
         List.of(),
         Observations.NONE,
-        0);
+        0,
+        Map.of());
   }
 
   /** Returns the highest number that a run or a finding has had, also one that was dismissed. */

@@ -131,6 +131,7 @@ final class State {
         Optional.of(known.outdated).filter(_ -> known.hasChanged),
         known.journal.all(),
         observations,
-        lastRun);
+        lastRun,
+        known.ledger.allMisses());
   }
 }

@@ -62,7 +62,8 @@ final class Union {
         Stream.concat(one.outdated().stream(), other.outdated().stream()).reduce(Union::outdated),
         both(one.journal(), runs),
         one.observations().plus(other.observations()),
-        offset + other.lastNumber());
+        offset + other.lastNumber(),
+        both(one.misses(), other.misses(), Integer::sum));
   }
 
   private static Baseline.Saved calm(Baseline.Saved one, Baseline.Saved other) {

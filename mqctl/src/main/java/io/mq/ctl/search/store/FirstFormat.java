@@ -104,7 +104,8 @@ final class FirstFormat {
         Optional.empty(),
         List.of(),
         Saved.START.observations(),
-        0);
+        0,
+        Map.of());
   }
 
   private Baseline.Saved baseline(JsonObject rest) throws JsonException {

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.drive.trial.Trial;
 import io.mq.ctl.cluster.config.Description;
 import io.mq.ctl.cluster.config.Fields;
 import io.mq.ctl.cluster.config.OtherProgram;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ final class NamedPaths {
   private void scan(String text) {
     // The whole text may be a path with blanks. A bare name is more often a command than a folder.
     Stream.concat(Stream.of(text), WORD.matcher(text).results().map(MatchResult::group))
-        .filter(word -> word.contains("/") || word.equals("..") || SCRIPT.matcher(word).matches())
+        .filter(word -> word.contains("/") || word.equals("..") || word.matches(".+[.]\\w+"))
         .map(word -> word.replaceFirst("/[^/]*\\*.*", "/"))
         .forEach(word -> bases.forEach(base -> add(base, word)));
   }
@@ -155,12 +156,31 @@ final class NamedPaths {
     return shared;
   }
 
-  /** Adds what a shell script names outside of its folder, such as the program that it starts. */
+  /** A script also names the files that it writes, so only programs count. */
+  private void addProgram(Path folder, String word) {
+    for (Path base : Stream.concat(Stream.of(folder), bases.stream()).toList()) {
+      File file = word.startsWith("/") ? new File(word) : new File(base.toFile(), word);
+      boolean isProgram =
+          file.canExecute() || word.endsWith(".jar") || SCRIPT.matcher(word).matches();
+      if (file.isFile() && isProgram && isOfUser(file.toPath().normalize(), here)) {
+        add(base, word);
+      }
+    }
+  }
+
+  /** Adds the programs that a shell script starts, and what it names above its folder. */
   private void follow(Path script) {
     try {
       if (Files.size(script) <= MAX_SCRIPT_BYTES) {
         String text = Files.readString(script, StandardCharsets.ISO_8859_1);
         UPWARDS.matcher(text).results().forEach(it -> add(script.getParent(), it.group()));
+        WORD.matcher(text)
+            .results()
+            // What follows a variable, as in $DIR/build/server, is taken to lie beside the script.
+            .map(it -> it.group().replaceFirst("^[$][^/]*/", ""))
+            .flatMap(word -> word.startsWith("/") ? Stream.of(word, "." + word) : Stream.of(word))
+            .filter(word -> word.contains("/"))
+            .forEach(word -> addProgram(script.getParent(), word));
       }
     } catch (IOException e) {
       // Whoever sums its contents notices that, too.

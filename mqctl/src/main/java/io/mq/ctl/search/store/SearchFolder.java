@@ -173,7 +173,13 @@ public final class SearchFolder implements Closeable {
         searches.stream().filter(it -> !isFresh && it.head().shard().equals(call.shard())).toList();
     List<Found> own =
         Stream.concat(
-                candidates.stream().filter(it -> call.hasCommandOf(it) || call.hasInputsOf(it)),
+                // A merged search has no digest of one folder, but an older one must not hide its
+                // findings.
+                candidates.stream()
+                    .filter(it ->
+                        call.hasCommandOf(it)
+                            || call.hasInputsOf(it)
+                            || (it.head().isMerged() && call.hasOptionsOf(it))),
                 candidates.stream().filter(call::hasOptionsOf))
             .distinct()
             .toList();

@@ -9,11 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The folders of the shards of one search, from which a whole search is made. */
 public final class Shards {
@@ -29,36 +30,54 @@ public final class Shards {
 
   /** Returns true if a folder is that of a search, whatever it lacks. */
   public static boolean isSearch(Path folder) {
-    return List.of(SearchFolder.STATE, SearchFolder.RESULT, SearchFolder.TRIALS).stream()
-        .anyMatch(name -> Files.isRegularFile(folder.resolve(name)));
+    return hasAny(folder, SearchFolder.STATE, SearchFolder.RESULT, SearchFolder.TRIALS);
+  }
+
+  private static boolean hasAny(Path folder, String... files) {
+    return Stream.of(files).anyMatch(name -> Files.isRegularFile(folder.resolve(name)));
   }
 
   /**
-   * Opens the folders of some searches. A pattern such as {@code runs/*} also gives the link {@code
-   * latest} and what an earlier check has made, so those are passed over.
+   * Opens the folders of some searches. A pattern such as {@code runs/*} gives more than the
+   * shards, so these are passed over: the link {@code latest}, what an earlier check has made, a
+   * search without any result, and a shard that has run again since its inputs changed.
    *
-   * @throws ClusterException unless they are shards of one search
+   * @throws ClusterException unless the others are shards of one search
    */
   public static Shards open(List<Path> folders) throws IOException {
-    Map<Path, Path> distinct = new LinkedHashMap<>();
+    // The name of a folder begins with its time.
+    Map<Path, Path> distinct =
+        new TreeMap<>(
+            Comparator.comparing(Path::getFileName).thenComparing(Comparator.naturalOrder()));
     for (Path folder : folders) {
-      distinct.putIfAbsent(folder.toRealPath(), folder);
+      if (hasAny(folder, SearchFolder.STATE, SearchFolder.RESULT)) {
+        distinct.putIfAbsent(folder.toRealPath(), folder);
+      }
     }
     List<Part> parts = new ArrayList<>();
     for (Path folder : distinct.values()) {
       SearchHead head = head(folder);
       if (!head.isMerged() || distinct.size() == 1) {
+        parts.removeIf(older -> isReplaced(older.head(), head));
         parts.add(new Part(folder, head, lastCall(folder, head)));
       }
     }
     if (parts.isEmpty()) {
-      throw ClusterException.usage("these searches are merged already; name their shards.");
+      throw ClusterException.usage(
+          "none of these folders is that of a shard with results; name those.");
     }
     parts.sort(Comparator.comparingInt(it -> it.head().shard().number()));
     for (Part other : parts.subList(1, parts.size())) {
       requireOneSearch(parts.getFirst(), other);
     }
     return new Shards(parts);
+  }
+
+  /** With the same inputs, both count, because the older one may have a finding. */
+  private static boolean isReplaced(SearchHead older, SearchHead newer) {
+    return !older.shard().isWhole()
+        && older.shard().equals(newer.shard())
+        && !older.inputs().contents().equals(newer.inputs().contents());
   }
 
   private static SearchHead head(Path folder) {

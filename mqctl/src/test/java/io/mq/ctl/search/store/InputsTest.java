@@ -54,6 +54,9 @@ class InputsTest {
           new Use("command: java -cp {folder}/../conf/* Main", "true", "conf/app.json"),
           new Use("command: sh start.sh", "true", "src/lib/tax.py"),
           new Use("command: serve {folder}/README.md", "true", "tests/README.md"),
+          new Use("command: app", "python -m doctest README.md", "tests/README.md"),
+          new Use("command: sh jar.sh", "true", "tests/target/app.jar"),
+          new Use("command: sh jar.sh", "true", "tests/build/main.js"),
           new Use("command: app", "pytest ../checks", "checks/test_shop.py"),
           new Use("command: app", "true", "linked/rules.txt"),
           new Use("command: app", "true", "tests/page.md"));
@@ -81,6 +84,9 @@ class InputsTest {
     }
     write(top.resolve("src/shop/cart.py"), "import lib.tax");
     write(top.resolve("tests/start.sh"), "exec python3 \"$(dirname \"$0\")/../src/app.py\"");
+    write(
+        top.resolve("tests/jar.sh"),
+        "#!/bin/sh\nnode \"$(dirname \"$0\")/build/main.js\" &\njava -jar target/app.jar");
     write(top.resolve("tests/cluster.yaml"), "nodes: 1\nsandbox: true\nready: 80\n" + use.fields());
     Files.createSymbolicLink(top.resolve("tests/rules"), Path.of("../linked"));
     return top;

@@ -1,6 +1,7 @@
 package io.mq.ctl.search.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -132,12 +133,40 @@ class ShardsTest {
   }
 
   @Test
+  void after_a_fix_only_the_new_round_counts_and_a_whole_search_retries_what_the_shards_found()
+      throws IOException {
+    model = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.stops());
+    try (SearchFolder unfinished = open("machine1", OPTIONS, "commit 0")) {
+      unfinished.append(new SimulatedSearch(model, 1, OPTIONS).call(1).entries());
+      Files.move(unfinished.path(), top.resolve("machine1/20200101-000000-search-seed1"));
+    }
+    Path[] broken = {shard(1), shard(2)};
+    assertTrue(verdict(check(broken)).startsWith("VIOLATION"));
+    model = Stories.soundShop();
+
+    try (SearchFolder whole = open("machine1", OPTIONS, "commit 2")) {
+      assertFalse(whole.saved().outdated().orElseThrow().failed().isEmpty());
+    }
+    for (int i = 0; i < broken.length; i++) {
+      broken[i] = Files.move(broken[i], top.resolve("20200101-00000" + i));
+    }
+    String fixed =
+        verdict(
+            check(
+                shard(1, 2, "commit 2", HOURS),
+                broken[0],
+                broken[1],
+                shard(2, 2, "commit 2", HOURS)));
+    assertTrue(fixed.startsWith("OK"), fixed);
+  }
+
+  @Test
   void folders_of_different_searches_are_refused() throws IOException {
     Path first = shard(1);
 
     assertTrue(refusal(first, shard(2, 2, "commit 2", HOURS)).contains("of the same commit"));
     assertTrue(refusal(first, shard(3, 3, "commit 1", HOURS)).endsWith("the other shard 3/3."));
-    Files.delete(first.resolve(SearchFolder.STATE));
+    Files.move(first.resolve(SearchFolder.STATE), first.resolve(SearchFolder.RESULT));
     assertTrue(refusal(first).endsWith("copy the whole folder of each shard."));
   }
 
