@@ -226,6 +226,15 @@ class AtPointsIT {
   }
 
   @Test
+  void a_value_whose_fault_does_not_fit_its_point_is_not_ok_beside_one_that_strikes() {
+    SimulatedSearch search =
+        ofPublisher("kill before sync orders,reset before sync orders").call(HOURS);
+
+    assertTrue(
+        search.verdict().matches("UNDECIDED .* seen: reset before sync orders."), search.verdict());
+  }
+
+  @Test
   void a_lucky_power_loss_does_not_lead_to_damaging_the_files_of_a_dependency() {
     AtomicInteger losses = new AtomicInteger();
     Model model =

@@ -1,5 +1,6 @@
 package io.mq.ctl.os.point;
 
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,6 +19,10 @@ public final class StableText {
   private static final Pattern NUMBERS = Pattern.compile("#([-:.,_ ]{1,2}#)+");
   private static final Pattern COLOUR = Pattern.compile("\u001b\\[[0-9;?]*[A-Za-z]");
   private static final Pattern BLANKS = Pattern.compile("[\\p{C}\\p{Z}\"|]+");
+
+  /** The short words in names such as {@code markAsPaid}, which {@link #WORDS} takes for chance. */
+  private static final Pattern SHORT_WORD =
+      Pattern.compile("(?<=[a-z])(As|At|By|Id|In|Is|Me|My|Of|On|Or|To|Up)(?=[A-Z]|$)");
 
   private static final int MAX_FAILURE_CHARS = 400;
   private static final String MONTHS = "jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec";
@@ -67,10 +72,24 @@ public final class StableText {
 
   /** Does the same, for a line of up to so many characters. */
   public static String of(String text, int maxChars) {
+    return of(text, maxChars, StableText::isWord);
+  }
+
+  /**
+   * Does the same for the names of routes and tables, and keeps more of them. {@link #of} cannot,
+   * because accepted findings depend on what it returns.
+   */
+  public static String ofName(String text, int maxChars) {
+    return of(text, maxChars, StableText::isName);
+  }
+
+  private static String of(String text, int maxChars, Predicate<String> isWord) {
     String start = text.substring(0, Math.min(text.length(), 4 * maxChars));
     String line = BLANKS.matcher(COLOUR.matcher(start).replaceAll("")).replaceAll(" ").strip();
     String tokens =
-        TOKEN.matcher(UUID.matcher(line).replaceAll("#")).replaceAll(each -> token(each.group()));
+        TOKEN
+            .matcher(UUID.matcher(line).replaceAll("#"))
+            .replaceAll(each -> token(each.group(), isWord));
     String name = NUMBERS.matcher(tokens).replaceAll("#");
     return name.codePointCount(0, name.length()) <= maxChars
         ? name
@@ -79,21 +98,25 @@ public final class StableText {
 
   /** Returns true for letters whose case changes as that of no word does. */
   public static boolean isRandom(String text) {
-    return text.length() >= MIN_RANDOM_CHARS && TOKEN.matcher(text).matches() && !isWord(text);
+    return text.length() >= MIN_RANDOM_CHARS && TOKEN.matcher(text).matches() && !isName(text);
   }
 
   private static boolean isWord(String letters) {
     return WORDS.matcher(letters).matches();
   }
 
-  private static String token(String token) {
+  private static boolean isName(String letters) {
+    return isWord(SHORT_WORD.matcher(letters).replaceAll(""));
+  }
+
+  private static String token(String token, Predicate<String> isWord) {
     Matcher parts = NUMBERED.matcher(token);
     if (HEX.matcher(token).matches() || !parts.matches()) {
       return "#";
     }
     if (token.length() >= MIN_RANDOM_CHARS
         && parts.group(2).length() > 1
-        && !isWord(parts.group(2))) {
+        && !isWord.test(parts.group(2))) {
       return "#";
     }
     return (parts.group(1).isEmpty() ? "" : "#")

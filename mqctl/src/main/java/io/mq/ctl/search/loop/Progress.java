@@ -1,6 +1,7 @@
 package io.mq.ctl.search.loop;
 
 import io.mq.ctl.chaos.faults.Outage;
+import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.judge.Ledger.Tally;
@@ -22,6 +23,7 @@ import io.mq.ctl.search.plan.Plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -350,12 +352,18 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
     return false;
   }
 
-  /** Returns the names of points in {@code --only} that match none which the search has seen. */
+  /** Returns the names of points in {@code --only} that select no fault at any point seen. */
   public List<String> unknownPoints() {
-    return known
-        .options
-        .selection()
-        .unmatched(plan.catalog.all().stream().map(KnownPoint::point).toList());
+    Map<Service, List<Point>> points = new HashMap<>();
+    for (Service service : known.layout.targets()) {
+      points.put(
+          service,
+          plan.catalog.all().stream()
+              .filter(it -> known.baseline.hasRoles() || it.nodes().contains(service.node()))
+              .map(KnownPoint::point)
+              .toList());
+    }
+    return known.options.selection().unmatched(points);
   }
 
   /** Returns the cells that the user has left out, but that a trial at a point needed first. */

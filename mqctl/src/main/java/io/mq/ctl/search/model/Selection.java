@@ -6,6 +6,7 @@ import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -120,12 +121,23 @@ public record Selection(List<String> only, List<String> skip) {
     return places(only).stream().anyMatch(place -> place.pattern().matches(point.name()));
   }
 
-  /** Returns the patterns of {@code --only} that match none of some points. */
-  public List<String> unmatched(List<Point> points) {
+  /** Returns the patterns of {@code --only} that select no fault at some points of each service. */
+  public List<String> unmatched(Map<Service, List<Point>> points) {
     return only.stream()
         .filter(word -> !places(List.of(word)).isEmpty())
-        .filter(word -> points.stream().map(Point::name).noneMatch(place(word).pattern()::matches))
+        .filter(word ->
+            points.keySet().stream()
+                .noneMatch(service ->
+                    points.get(service).stream()
+                        .anyMatch(point -> selects(place(word), service, point))))
         .toList();
+  }
+
+  private boolean selects(Place place, Service service, Point point) {
+    return place.pattern().matches(point.name())
+        && service.fits().stream()
+            .filter(outage -> outage.fits(point) && place.allows(outage.word()))
+            .anyMatch(outage -> includes(service, outage, point));
   }
 
   /** Returns true if {@code --only} asks for calls on files, or for errors of them. */

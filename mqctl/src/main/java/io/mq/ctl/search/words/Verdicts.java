@@ -78,7 +78,8 @@ record Verdicts(SearchResult summary, Progress progress) {
     }
     if (!progress.unknownPoints().isEmpty()) {
       return untested(
-          "These values of --only match no request or file operation that the search has seen: "
+          "These values of --only select no fault at any request or file operation that the search"
+              + " has seen: "
               + Words.some(progress.unknownPoints())
               + ".");
     }

@@ -52,11 +52,15 @@ public final class LateWork {
       return false;
     }
     log.accept("repeating the GET requests of the failed test, to see whether its work was late");
-    if (changesByItself(run, system, control, reset, log)) {
+    List<Step> spoilt = new ArrayList<>();
+    if (changesByItself(run, system, control, reset, spoilt)) {
       log.accept("an answer has changed, so the work may only have been late");
       return true;
     }
-    if (lasting.size() < MAX_LASTING) {
+    if (!spoilt.isEmpty()) {
+      // After another fault, the same words may mean late work, so this is not remembered.
+      log.accept("the same reset brings the same answer back, so that answer was not late");
+    } else if (lasting.size() < MAX_LASTING) {
       lasting.add(run.failures());
     }
     return false;
@@ -65,9 +69,11 @@ public final class LateWork {
   /**
    * An answer also changes if it has a timestamp, or if the tests clean up. But then the answer to
    * the same request of a run that passes changes too.
+   *
+   * @param spoilt receives the requests whose old answers the reset has brought back
    */
   private static boolean changesByItself(
-      Suspect run, Recovered system, Control control, Reset reset, Consumer<String> log)
+      Suspect run, Recovered system, Control control, Reset reset, List<Step> spoilt)
       throws InterruptedException {
     List<Step> open = new ArrayList<>(run.reads());
     Optional<HttpAnswers> pass = Optional.empty();
@@ -75,7 +81,7 @@ public final class LateWork {
       List<Step> changed = new ArrayList<>();
       for (Step read : open.stream().filter(system::hasChanged).toList()) {
         if (isSpoiltByFault(read, system, reset)) {
-          log.accept("the same reset brings the same answer back, so that answer was not late");
+          spoilt.add(read);
           open.remove(read);
         } else {
           changed.add(read);

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class HttpRoute {
 
   private static final int MAX_PARTS = 16;
+  private static final int MAX_CHARS = 160;
   private static final String ID = "#";
 
   private static final Pattern REQUEST =
@@ -24,6 +25,7 @@ final class HttpRoute {
               + ")(/[^/?\\s]*)([^?\\s]*)");
 
   private static final Pattern VERSION = Pattern.compile("v[0-9]{1,2}");
+  private static final Pattern OF_VERSION = Pattern.compile("[._-]v[0-9]{1,2}(?![A-Za-z0-9])");
   private static final Pattern NUMBERED_WORD = Pattern.compile("[A-Za-z]{2,40}[0-9]+");
   private static final Pattern WORDS = Pattern.compile("(?![a-fA-F]{8,}$)[A-Za-z._-]{0,80}");
   private static final Pattern BETWEEN_WORDS = Pattern.compile("[._-]");
@@ -44,7 +46,7 @@ final class HttpRoute {
         request.group(1)
             + " "
             + request.group(2)
-            + StableText.of(request.group(3))
+            + StableText.ofName(request.group(3), MAX_CHARS)
             + Stream.of(rest.split("/"))
                 .filter(part -> !part.isEmpty())
                 .limit(MAX_PARTS)
@@ -65,11 +67,12 @@ final class HttpRoute {
       return text;
     }
     if (NUMBERED_WORD.matcher(text).matches()) {
-      return StableText.of(text);
+      return StableText.ofName(text, MAX_CHARS);
     }
+    String letters = OF_VERSION.matcher(text).replaceAll("");
     boolean isWord =
-        WORDS.matcher(text).matches()
-            && BETWEEN_WORDS.splitAsStream(text).noneMatch(StableText::isRandom);
+        WORDS.matcher(letters).matches()
+            && BETWEEN_WORDS.splitAsStream(letters).noneMatch(StableText::isRandom);
     return isWord ? text : ID;
   }
 }

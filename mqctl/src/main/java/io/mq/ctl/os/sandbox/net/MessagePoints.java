@@ -174,7 +174,7 @@ final class MessagePoints {
     flow.wasRequest = Optional.of(isRequest);
     if (isRequest && !continues) {
       flow.word =
-          sql.map(it -> StableText.of(it.word(), MAX_SQL_CHARS))
+          sql.map(it -> StableText.ofName(it.word(), MAX_SQL_CHARS))
               .orElseGet(() -> FirstWord.of(packet.dataAsText(FirstWord.MAX_BYTES)));
     }
     if (from.equals(NodeId.CLIENT)) {

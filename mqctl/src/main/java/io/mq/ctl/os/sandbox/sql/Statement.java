@@ -125,6 +125,8 @@ record Statement(String command, String table, boolean changesTable) {
     for (Matcher next = TOKEN.matcher(sql); next.find(); ) {
       if (next.group("token") != null) {
         tokens.add(next.group("token"));
+      } else if (next.group().startsWith("'") && next.group().contains("\\")) {
+        break; // Dialects differ in where such a string ends, and no word of it may become a name.
       }
     }
     return tokens;

@@ -167,6 +167,8 @@ class LateWorkTest {
     answersUnderReset.put(JOB.hashCode() + 1, List.of("waiting"));
 
     assertFalse(isTakenForLate("done", "done"));
+    answersUnderReset.clear();
+    assertTrue(isTakenForLate("done", "done"), "the same failure after another fault");
   }
 
   @ParameterizedTest

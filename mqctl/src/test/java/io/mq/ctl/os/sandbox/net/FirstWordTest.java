@@ -28,6 +28,8 @@ class FirstWordTest {
             "/orders/0b9f3c1e-77aa-4c0e-9d53-0123456789ab/charge/", "/orders/#/charge",
             "/orders/ord_8fk2Lq/line-items/deadbeef", "/orders/#/line-items/#",
             "/orders/17:cancel", "/orders/#:cancel",
+            "/addToCart/7/markAsPaid/getUserById", "/addToCart/#/markAsPaid/getUserById",
+            "/orders/7/charge_v2/checkIn", "/orders/#/charge_v2/checkIn",
             "/users/ann%40example.org/resetPassword", "/users/#/resetPassword",
             "/pay/v2/user17/xKqPzRtw", "/pay/v2/user#/#",
             "/twirp/shop.Orders/Charge?to=/a/b", "/twirp/shop.Orders/Charge",

@@ -153,6 +153,8 @@ class MessagePointsTest {
             Map.entry("SELECT " + "a.column, ".repeat(300) + "1 FROM wide a", "SELECT wide"),
             Map.entry("SELECT pg_catalog.pg_advisory_lock(7)", "SELECT pg_advisory_lock"),
             Map.entry("SELECT 1", "SELECT"),
+            Map.entry("INSERT INTO OrderToItem VALUES (1)", "INSERT OrderToItem"),
+            Map.entry("CALL note('Bob\\'s key from swordfish')", "CALL note"),
             Map.entry("CALL shop.charge(7)", "CALL charge"),
             Map.entry("WITH j AS (SELECT 1 FROM a FOR UPDATE) UPDATE jobs SET n = 1", "WITH jobs"),
             Map.entry("START TRANSACTION", "BEGIN"),
