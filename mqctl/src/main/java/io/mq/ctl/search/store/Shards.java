@@ -38,9 +38,9 @@ public final class Shards {
   }
 
   /**
-   * Opens the folders of some searches. A pattern such as {@code runs/*} gives more than the
-   * shards, so these are passed over: the link {@code latest}, what an earlier check has made, a
-   * search without any result, and a shard that has run again since its inputs changed.
+   * Opens the shards among some folders. A pattern such as {@code runs/*} matches other folders
+   * too, so this skips the link {@code latest}, the output of an earlier check, searches without
+   * results, and the older folder of a shard that ran again after its inputs changed.
    *
    * @throws ClusterException unless the others are shards of one search
    */

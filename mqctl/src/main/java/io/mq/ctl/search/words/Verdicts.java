@@ -76,11 +76,12 @@ record Verdicts(SearchResult summary, Progress progress) {
               + " has found nothing in its share of the trials. Only mqctl chaos check on the"
               + " folders of all shards gives the verdict of the search.");
     }
-    if (!progress.unknownPoints().isEmpty()) {
+    List<String> unknown = progress.unknownPoints();
+    if (!unknown.isEmpty()) {
       return untested(
           "These values of --only select no fault at any request or file operation that the search"
               + " has seen: "
-              + Words.some(progress.unknownPoints())
+              + Words.some(unknown)
               + ".");
     }
     Finding good = ofGoodTable();
