@@ -84,8 +84,9 @@
     <e2e.forks>3</e2e.forks>
     <!-- Most of their nodes run for seconds: too short for the second compiler. The first one still takes almost a third of their
          processor time, so it inlines only trivial methods, and the one without which SHA-256 takes twice as long: each search
-         hashes for a second or two. A start-up cache at a fixed address needs no relocation. -->
-    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:CompileCommand=quiet -XX:CompileCommand=inline,java.lang.Integer::rotateRight -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0</e2e.java.options>
+         hashes for a second or two. It also waits until a method is hot, and does not compile what was hot in the training run.
+         A start-up cache at a fixed address needs no relocation. -->
+    <e2e.java.options>-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:CompileCommand=quiet -XX:CompileCommand=inline,java.lang.Integer::rotateRight -XX:CompileThresholdScaling=4 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining -XX:ArchiveRelocationMode=0</e2e.java.options>
     <e2e.compilers>-XX:TieredStopAtLevel=1</e2e.compilers>
     <test.jvm>-XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</test.jvm>
     <!-- With less inlining, the second compiler brings a test to its full speed much sooner. -->

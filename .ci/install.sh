@@ -43,8 +43,9 @@ for program in helm kubectl kube-apiserver kube-controller-manager docker-compos
   ln -sf "../linters/bin/$program" target/programs/
 done
 ln -sf ../npm/node_modules/.bin/tsc target/programs/
-# Another Python on the PATH may lack the modules that were just installed.
-python3 -c 'import boto3' 2> /dev/null || ln -sf /usr/bin/python3 /usr/bin/pytest target/programs/
+# The tests start Python thousands of times. Another one on the PATH may lack the modules that were just installed, and
+# the shim of a version manager or the plugins of another pytest can make each start several times as costly.
+ln -sf /usr/bin/python3 /usr/bin/pytest target/programs/
 export PATH=$PWD/target/programs:$PATH
 mvn -B -ntp -q -f examples/systems/zookeeper dependency:copy-dependencies
 

@@ -26,8 +26,8 @@ public final class CostListener implements TestExecutionListener {
   private static final String FOLDER = System.getProperty("mq.costs", "");
   private static final String VARIABLE = "TEST_JVM";
 
-  /** Less than the shortest command of mqctl takes. */
-  private static final long LOOK_MILLIS = 100;
+  /** About as long as the shortest command of mqctl takes. Each look costs a millisecond. */
+  private static final long LOOK_MILLIS = 250;
 
   /** Surefire makes a listener for each class. The JVM keeps one account, from its first class. */
   private static final class Account {
