@@ -93,7 +93,7 @@
     <both.compilers>-XX:FreqInlineSize=50 -XX:InlineSmallCode=1000</both.compilers>
     <!-- The second compiler pays only with the long tests. -->
     <unit.compilers>-XX:TieredStopAtLevel=1</unit.compilers>
-    <!-- Each JVM loads and compiles the program again. That pays only with the tests that wait for real timeouts. -->
+    <!-- Each JVM loads and compiles the program again, and two modules are tested at a time. -->
     <unit.forks>2</unit.forks>
     <!-- Tests that mostly wait are marked CONCURRENT and run beside the others of their class. -->
     <test.concurrency>
@@ -548,7 +548,6 @@
       <properties>
         <tests>Test|IT</tests>
         <unit.compilers>${both.compilers}</unit.compilers>
-        <unit.forks>3</unit.forks>
       </properties>
     </profile>
     <profile>

@@ -24,28 +24,34 @@ compgen -G '/usr/lib/*/libc.a' > /dev/null || missing+=(libc6-dev)
 [[ -f /usr/share/i18n/locales/de_DE ]] || missing+=(locales)
 [[ -f /usr/share/locale/de/LC_MESSAGES/libc.mo ]] || missing+=(libc-l10n)
 compgen -G '/usr/lib/postgresql/*/bin/postgres' > /dev/null || missing+=(postgresql)
-if [[ ${#missing[@]} -gt 0 ]]; then
-  export DEBIAN_FRONTEND=noninteractive
-  { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}"; } || {
-    echo "$0: cannot install ${missing[*]} with apt-get. Install them yourself and try again." >&2
-    exit 1
-  }
-fi
-npm install --prefix target/npm --loglevel=error --no-audit --no-fund --ignore-scripts \
-  @aws-sdk/client-sqs@3.1197.0 sqs-consumer@15.0.5 typescript@7.1.2
-# Debian has no ruff, actionlint or helm, no API server of Kubernetes, an old mypy, and only version 1 of Docker Compose.
-micromamba create -q -y -p "$PWD/target/linters" --override-channels -c conda-forge ruff==0.16.9 mypy==2.3.0 \
-  actionlint=1.7.12 kubernetes-helm kubernetes-server=1.34.3 kubernetes-client=1.34.3 docker-compose=5.5.1
-# The tests get single programs, not whole folders. That of the linters has a Python of its own, and /usr/bin may have an
-# older Java, Maven or Node.js than the PATH.
-mkdir -p target/programs
-for program in helm kubectl kube-apiserver kube-controller-manager docker-compose; do
-  ln -sf "../linters/bin/$program" target/programs/
-done
-ln -sf ../npm/node_modules/.bin/tsc target/programs/
-# The tests start Python thousands of times. Another one on the PATH may lack the modules that were just installed, and
-# the shim of a version manager or the plugins of another pytest can make each start several times as costly.
-ln -sf /usr/bin/python3 /usr/bin/pytest target/programs/
+
+install_programs() {
+  if [[ ${#missing[@]} -gt 0 ]]; then
+    export DEBIAN_FRONTEND=noninteractive
+    { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${missing[@]}"; } || {
+      echo "$0: cannot install ${missing[*]} with apt-get. Install them yourself and try again." >&2
+      exit 1
+    }
+  fi
+  npm install --prefix target/npm --loglevel=error --no-audit --no-fund --ignore-scripts \
+    @aws-sdk/client-sqs@3.1197.0 sqs-consumer@15.0.5 typescript@7.1.2
+  # Debian has no ruff, actionlint, helm or API server of Kubernetes, an old mypy, and only version 1 of Docker Compose.
+  micromamba create -q -y -p "$PWD/target/linters" --override-channels -c conda-forge ruff==0.16.9 mypy==2.3.0 \
+    actionlint=1.7.12 kubernetes-helm kubernetes-server=1.34.3 kubernetes-client=1.34.3 docker-compose=5.5.1
+  # The tests get single programs, not whole folders. That of the linters has a Python of its own, and /usr/bin may
+  # have an older Java, Maven or Node.js than the PATH.
+  mkdir -p target/programs
+  for program in helm kubectl kube-apiserver kube-controller-manager docker-compose; do
+    ln -sf "../linters/bin/$program" target/programs/
+  done
+  ln -sf ../npm/node_modules/.bin/tsc target/programs/
+  # The tests start Python thousands of times. Another one on the PATH may lack the modules that were just installed,
+  # and the shim of a version manager or the plugins of another pytest can make each start several times as costly.
+  ln -sf /usr/bin/python3 /usr/bin/pytest target/programs/
+}
+# This mostly waits for downloads, so Maven works meanwhile.
+install_programs &
+installing=$!
 export PATH=$PWD/target/programs:$PATH
 mvn -B -ntp -q -f examples/systems/zookeeper dependency:copy-dependencies
 
@@ -75,3 +81,4 @@ build_releases() {
 }
 
 releases | awk 'NR == 1' | build_releases
+wait "$installing"
