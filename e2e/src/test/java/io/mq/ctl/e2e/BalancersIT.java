@@ -86,7 +86,7 @@ class BalancersIT {
         client.session().createTopic(topic + port);
       }
       mqctl.run("topic set python" + port + " --lease 3s").done();
-      java = Producers.start(client, "java" + port, 3);
+      java = Producers.startPaced(client, "java" + port, 3);
       String jobs = EXAMPLE.resolve("jobs.py").toString();
       producers =
           List.of(
@@ -191,8 +191,7 @@ class BalancersIT {
     Files.writeString(
         mqctl.state().resolve("c.yaml"),
         "{nodes: 3, tls: true, users: true, forward: true, fail_fast: true,"
-            + " host_names: [queue.example], timing: {electionMinMillis: %d, electionMaxMillis: %d}}"
-                .formatted(electionMillis, electionMillis + 1_000));
+            + " host_names: [queue.example], %s}".formatted(Timings.patient(electionMillis)));
     mqctl.run("cluster up -f " + mqctl.state().resolve("c.yaml")).done();
     secret = mqctl.run("user add app --produce * --consume * --manage *").done();
     return startBalancers(balancerSeconds);

@@ -300,9 +300,7 @@ class ChaosIT {
 
   /** With the usual timeouts, a busy machine holds elections of its own between the faults. */
   private Path patientNodes() throws IOException {
-    return Files.writeString(
-        folder.resolve("patient.yaml"),
-        "nodes: 3\ntiming: {electionMinMillis: 2000, electionMaxMillis: 2500}\n");
+    return Files.writeString(folder.resolve("patient.yaml"), "nodes: 3\n" + Timings.patient(2_000));
   }
 
   private Path schedule(String text) throws IOException {

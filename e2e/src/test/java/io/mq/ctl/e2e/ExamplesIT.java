@@ -80,7 +80,7 @@ class ExamplesIT {
   void the_scripts_that_check_raft_pass() throws Exception {
     List<Path> scripts = files("scripts", ".mq").toList();
     assertEquals(2, scripts.size(), scripts.toString());
-    try (Tool mqctl = new Tool()) {
+    try (Tool mqctl = Tool.embedded()) {
       for (Path script : scripts) {
         mqctl.run("", "run", script.toString()).done();
       }

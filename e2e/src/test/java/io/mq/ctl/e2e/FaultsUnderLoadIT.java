@@ -36,8 +36,8 @@ class FaultsUnderLoadIT {
       nodes: 3
       topics: [kept, jobs]
       snapshots: {everyEntries: 100}
-      timing: {electionMinMillis: 2000, electionMaxMillis: 3000}
-      """;
+      """
+          + Timings.patient(2_000);
 
   /** No lease ends within the test, so no message may come twice. */
   private static final ConsumerSettings CONSUMER =

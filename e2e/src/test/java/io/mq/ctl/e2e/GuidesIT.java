@@ -133,7 +133,7 @@ class GuidesIT {
               """
               awaits() { until cat runs/2*/raft-states.jsonl | tail -n 20 | grep -q "$1"; do sleep 0.1; done; }
               mqctl cluster up -f cluster.yaml
-              mqctl chaos run --faults none --duration 10m &
+              mqctl chaos run --faults none --duration 10m --rate 20 &
               awaits '"n3".*"commit":[1-9][0-9]'
               mqctl wipe n3 --yes && mqctl start n3
               until grep -q data-loss runs/2*/raft-states.jsonl; do sleep 0.1; done

@@ -26,17 +26,22 @@ final class MutantProgram {
 
   /** Returns the command that runs a class beside the mutants. */
   static String java(String mainClass) {
+    // The start-up cache fits as long as the class path begins with what it was made of.
+    return java(
+        "-XX:AOTCache='" + Tool.root().resolve("mqnode/target/mqnode.aot") + "'", mainClass);
+  }
+
+  /** The same with another option for the start-up cache. */
+  static String java(String cache, String mainClass) {
     Path target = Tool.root().resolve("mqnode/target");
     Path bugs = target.resolve("mqnode-mutants.jar");
     if (!Files.exists(bugs)) {
       throw new AssertionError(bugs + " is missing; mvn package makes it");
     }
-    // The start-up cache fits as long as the class path begins with what it was made of.
-    return ("'%s' -XX:+UseG1GC -Xmx256m -XX:AOTCache='%s' -Xlog:disable $MQ_JAVA_OPTS"
-            + " -cp '%s:%s' %s")
+    return "'%s' -XX:+UseG1GC -Xmx256m %s -Xlog:disable $MQ_JAVA_OPTS -cp '%s:%s' %s"
         .formatted(
             Path.of(System.getProperty("java.home"), "bin", "java"),
-            target.resolve("mqnode.aot"),
+            cache,
             target.resolve("mqnode.jar"),
             bugs,
             mainClass);

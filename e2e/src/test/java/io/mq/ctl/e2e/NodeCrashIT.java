@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,13 +21,28 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class NodeCrashIT {
 
-  /** Each failed call starts a JVM, whose start is all that counts. */
-  private static final String NODE =
-      MutantProgram.java(
-          "-XX:TieredStopAtLevel=1 -XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData"
-              + " io.mq.node.main.CrashedNode");
+  private static final String MAIN = " io.mq.node.main.CrashedNode";
+  private static final String SMALL = "-XX:-UseG1GC -XX:+UseSerialGC -XX:-UsePerfData";
+  private static final String CHECK = MutantProgram.java(SMALL + MAIN) + " check";
+
+  private static String node;
 
   @TempDir Path folder;
+
+  /**
+   * Each failed call starts a JVM, whose start is all that counts. It takes half as long without a
+   * compiler, and with a cache of only the classes that it needs.
+   */
+  @BeforeAll
+  static void recordAStartUpCache(@TempDir Path own) throws Exception {
+    Path cache = own.resolve("node.aot");
+    String options = SMALL + " -Xint" + MAIN;
+    String recording = MutantProgram.java("-XX:AOTCacheOutput=" + cache, options);
+    try (Tool mqctl = new Tool()) {
+      mqctl.shell(own, "mkdir data && " + recording + " sound data put snapshot put").done();
+    }
+    node = MutantProgram.java("-XX:AOTCache=" + cache, options);
+  }
 
   @Test
   void founding_log_and_snapshots_survive_every_crash_and_failed_call() throws IOException {
@@ -45,7 +61,7 @@ class NodeCrashIT {
         crash(
             "unsynced \"$MQ_DATA\" put",
             "--setup",
-            NODE + " sound \"$MQ_DATA\"",
+            node + " sound \"$MQ_DATA\"",
             "--only=kill,power-loss");
 
     assertEquals(4, ended.status(), ended.toString());
@@ -60,9 +76,9 @@ class NodeCrashIT {
     Path data = Files.createDirectory(folder.resolve("data"));
     List<String> words = new ArrayList<>(List.of("chaos", "crash", "--data", data.toString()));
     words.addAll(List.of("--runs", folder.resolve("runs").toString(), "--time", "8m"));
-    words.addAll(List.of("--check-stays", "--check", NODE + " check", "--check-timeout", "1m"));
+    words.addAll(List.of("--check-stays", "--check", CHECK, "--check-timeout", "1m"));
     words.addAll(List.of(options));
-    words.addAll(List.of("--", "sh", "-c", "exec " + NODE + " " + arguments));
+    words.addAll(List.of("--", "sh", "-c", "exec " + node + " " + arguments));
     try (Tool mqctl = new Tool(Map.of())) {
       return mqctl.run("", words.toArray(String[]::new));
     }

@@ -36,9 +36,12 @@ final class Producers {
     return start(client, topic, count, Duration.ZERO);
   }
 
-  /** Starts producers that pause after each put, and so leave the processors to the nodes. */
+  /**
+   * Starts producers that pause after each put, and so leave the processors to the nodes. They go
+   * on at the same moment, so that their puts still meet.
+   */
   static Producers startPaced(MqClient client, String topic, int count) {
-    return start(client, topic, count, Duration.ofMillis(50));
+    return start(client, topic, count, Duration.ofMillis(100));
   }
 
   private static Producers start(MqClient client, String topic, int count, Duration pause) {
@@ -62,7 +65,9 @@ final class Producers {
             refused.add(message + ": " + refusal.code() + " " + refusal.detail());
         case Outcome.Unknown<Boolean> ignored -> unknown.add(message);
       }
-      LockSupport.parkNanos(pause.toNanos());
+      if (pause.isPositive()) {
+        LockSupport.parkNanos(pause.toNanos() - Math.floorMod(System.nanoTime(), pause.toNanos()));
+      }
     }
   }
 

@@ -38,8 +38,7 @@ public final class RealCluster implements AutoCloseable {
   static final String TOKEN = "a token for the tests";
 
   /** A field of the configuration, for tests that need the leader to stay until they disturb it. */
-  static final String STABLE_LEADER =
-      "\"timing\":{\"electionMinMillis\":3000,\"electionMaxMillis\":4000}";
+  static final String STABLE_LEADER = Timings.patient(3_000);
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

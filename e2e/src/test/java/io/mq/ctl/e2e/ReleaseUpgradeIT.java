@@ -57,17 +57,13 @@ class ReleaseUpgradeIT {
       // With the usual timeouts, a node that has just started may be too slow for a transfer to it.
       Files.writeString(
           mqctl.state().resolve("c.yaml"),
-          """
-          nodes: 3
-          snapshots: {everyEntries: 100}
-          timing: {electionMinMillis: 2000, electionMaxMillis: 3000}
-          """);
+          "nodes: 3\nsnapshots: {everyEntries: 100}\n" + Timings.patient(2_000));
       run(mqctl, old, "cluster up -f c.yaml");
       run(mqctl, old, "topic create t");
       ClientSettings patient = ClientSettings.DEFAULT.withDeadlineMillis((int) DEADLINE.toMillis());
       try (MqClient client = new MqClient(mqctl.clientUrls("default"), patient)) {
         // Enough to share requests.
-        Producers producers = Producers.start(client, "t", 12);
+        Producers producers = Producers.startPaced(client, "t", 12);
         try {
           upgrade(mqctl, old, producers);
         } finally {

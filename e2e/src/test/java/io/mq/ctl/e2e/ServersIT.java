@@ -227,10 +227,10 @@ class ServersIT {
             users: users.yaml
             heap: 128m
             data: "%s/data $x"
-            timing: {electionMinMillis: 2000, electionMaxMillis: 3000}
+            %s
             nodes: [%s]
             """
-                .formatted(mqctl.state(), String.join(", ", nodes)));
+                .formatted(mqctl.state(), Timings.patient(2_000), String.join(", ", nodes)));
     Tool.Ended ended =
         mqctl.run("cluster configure " + file + " " + mqctl.state().resolve(folder) + options);
     ended.done();

@@ -20,8 +20,7 @@ final class SharedCluster implements BeforeAllCallback, AfterEachCallback, After
    * Load causes no election with these timeouts. A killed leader is still replaced at once, because
    * its connections close; one that is paused or cut off is replaced after some seconds.
    */
-  private static final String SETTINGS =
-      "{name: default, nodes: 3, timing: {electionMinMillis: 3000, electionMaxMillis: 4000}}";
+  private static final String SETTINGS = "name: default\nnodes: 3\n" + Timings.patient(3_000);
 
   /** Outlives the classes. JUnit closes it after the last one. */
   private static final class Nodes implements AutoCloseable {

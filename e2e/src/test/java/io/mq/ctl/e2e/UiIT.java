@@ -57,7 +57,8 @@ class UiIT {
   @BeforeAll
   static void start_five_nodes() throws Exception {
     mqctl = new Tool();
-    mqctl.run("cluster up -n 5").done();
+    String nodes = "name: default\nnodes: 5\n" + Timings.patient(2_000);
+    mqctl.run("cluster up -f " + Files.writeString(mqctl.state().resolve("c.yaml"), nodes)).done();
   }
 
   @AfterAll

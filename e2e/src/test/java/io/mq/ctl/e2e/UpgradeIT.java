@@ -31,14 +31,14 @@ class UpgradeIT {
     MutantProgram.install(installed, "'" + Tool.root().resolve("mqnode/bin/mqnode") + "'");
     try (Tool mqctl = new Tool(Map.of("MQNODE", installed.toString()))) {
       // A node that has just started is slow, and must win its election all the same.
-      String calm = "nodes: 3\ntiming: {electionMinMillis: 5000, electionMaxMillis: 6000}";
+      String calm = "nodes: 3\n" + Timings.patient(5_000);
       mqctl.run("cluster up -f " + Files.writeString(folder.resolve("default.yaml"), calm)).done();
       mqctl.run("topic create t").done();
       mqctl.run("topic create old").done();
       try (MqClient client =
           new MqClient(
               mqctl.clientUrls("default"), ClientSettings.DEFAULT.withDeadlineMillis(120_000))) {
-        Producers producers = Producers.start(client, "t", 4);
+        Producers producers = Producers.startPaced(client, "t", 4);
         producers.awaitMorePuts(101);
 
         MutantProgram.install(installed, MutantProgram.java("io.mq.node.main.NextVersionNode"));
