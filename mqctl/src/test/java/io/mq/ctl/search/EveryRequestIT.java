@@ -50,6 +50,31 @@ class EveryRequestIT {
   }
 
   @Test
+  void a_search_at_points_is_ok_only_if_each_fault_that_it_names_has_struck_at_one() {
+    List<String> faults = List.of("kill", "reset", "pause", "restart", "power-loss", "disk-full");
+    List<String> patterns = List.of("points", "write *", "reply *", "request *");
+    int passed = 0;
+    for (long seed = 0; seed < SEEDS; seed++) {
+      Random random = new Random(seed * 7_919);
+      List<String> named = random.ints(2, 0, faults.size()).mapToObj(faults::get).toList();
+      String only = String.join(",", named) + "," + patterns.get(random.nextInt(patterns.size()));
+
+      SimulatedSearch search = search(Stories.soundShop(), only);
+
+      List<String> struck =
+          search.jobs.stream()
+              .flatMap(it -> it.job().task().attempts().stream())
+              .filter(it -> !it.point().isEmpty())
+              .map(it -> it.outage().word())
+              .toList();
+      boolean isOk = search.status() == Status.OK;
+      assertEquals(struck.containsAll(named), isOk, only + ": " + search.verdict());
+      passed += isOk ? 1 : 0;
+    }
+    assertTrue(passed > 0 && passed < SEEDS, passed + " were OK");
+  }
+
+  @Test
   void a_search_of_release_0_12_does_not_stay_ok_on_the_strength_of_a_merged_point()
       throws IOException {
     String[] routes = {"POST /orders/ID/reserve", "POST /orders/ID/charge", "POST /orders"};

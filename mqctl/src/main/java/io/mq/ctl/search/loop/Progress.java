@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A view of what a search has shown, and of what it has left. */
 public record Progress(Knowledge known, Plan plan, Observations observations) {
@@ -352,7 +353,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
     return false;
   }
 
-  /** Returns the names of points in {@code --only} that select no fault at any point seen. */
+  /** Returns the values of {@code --only} that select no fault at any point seen. */
   public List<String> unknownPoints() {
     Map<Service, List<Point>> points = new HashMap<>();
     for (Service service : known.layout.targets()) {
@@ -363,7 +364,17 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
               .map(KnownPoint::point)
               .toList());
     }
-    return known.options.selection().unmatched(points);
+    // Which faults fit a point is known only after it was seen, so the start cannot refuse these.
+    List<Outage> aimed =
+        Stream.concat(
+                plan.attempts().filter(it -> !it.point().isEmpty()).map(Attempt::outage),
+                plan.notAimed().stream())
+            .toList();
+    Selection selection = known.options.selection();
+    return Stream.of(selection.unmatched(points), selection.askingForOtherThan(aimed))
+        .flatMap(List::stream)
+        .distinct()
+        .toList();
   }
 
   /** Returns the cells that the user has left out, but that a trial at a point needed first. */

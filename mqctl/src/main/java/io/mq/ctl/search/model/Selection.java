@@ -4,6 +4,7 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,23 @@ public record Selection(List<String> only, List<String> skip) {
                     points.get(service).stream()
                         .anyMatch(point -> selects(place(word), service, point))))
         .toList();
+  }
+
+  /** Returns the values of {@code --only} that ask for a fault at points which is none of these. */
+  public List<String> askingForOtherThan(Collection<Outage> outages) {
+    List<String> known = outages.stream().map(Outage::word).toList();
+    return only.stream()
+        .filter(word -> choosesPoints() && !faultOf(word).isEmpty())
+        .filter(word -> !known.contains(faultOf(word)) && !skip.contains(faultOf(word)))
+        .toList();
+  }
+
+  private static String faultOf(String word) {
+    return Stream.concat(
+            terms(List.of(word)).stream().map(Term::fault),
+            places(List.of(word)).stream().map(Place::fault))
+        .findFirst()
+        .orElse("");
   }
 
   private boolean selects(Place place, Service service, Point point) {
