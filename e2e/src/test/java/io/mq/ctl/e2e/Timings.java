@@ -7,7 +7,7 @@ final class Timings {
 
   /**
    * Returns the field of a cluster file for election timeouts that no load triggers. The heartbeats
-   * are as much rarer, because at their usual rate each idle node takes a twentieth of a core.
+   * are rarer too, because at their usual rate each idle node takes a twentieth of a core.
    */
   static String patient(int electionMillis) {
     return "\"timing\": {\"heartbeatMillis\": %d, \"electionMinMillis\": %d, \"electionMaxMillis\": %d}"

@@ -50,7 +50,7 @@ class EveryRequestIT {
   }
 
   @Test
-  void a_search_at_points_is_ok_only_if_each_fault_that_it_names_has_struck_at_one() {
+  void a_search_at_points_is_ok_only_if_each_fault_that_it_names_was_tried_at_one() {
     List<String> faults = List.of("kill", "reset", "pause", "restart", "power-loss", "disk-full");
     List<String> patterns = List.of("points", "write *", "reply *", "request *");
     int passed = 0;
@@ -61,14 +61,14 @@ class EveryRequestIT {
 
       SimulatedSearch search = search(Stories.soundShop(), only);
 
-      List<String> struck =
+      List<String> tried =
           search.jobs.stream()
               .flatMap(it -> it.job().task().attempts().stream())
               .filter(it -> !it.point().isEmpty())
               .map(it -> it.outage().word())
               .toList();
       boolean isOk = search.status() == Status.OK;
-      assertEquals(struck.containsAll(named), isOk, only + ": " + search.verdict());
+      assertEquals(tried.containsAll(named), isOk, only + ": " + search.verdict());
       passed += isOk ? 1 : 0;
     }
     assertTrue(passed > 0 && passed < SEEDS, passed + " were OK");
