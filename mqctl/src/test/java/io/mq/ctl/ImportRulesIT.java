@@ -16,11 +16,11 @@ import io.mq.ctl.cluster.Cluster;
 import io.mq.ctl.cluster.admin.AdminClient;
 import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.NodeRunner;
-import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Judge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.loop.Progress;
-import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Quote;
+import io.mq.shared.json.JsonText;
 import io.mq.ctl.support.Renamer;
 import java.util.Map;
 import java.util.Random;
@@ -262,7 +262,7 @@ class ImportRulesIT {
         .haveNameMatching(".*[.]search[.]words[.](Result(Lines|Json|Cases)|SearchPage)")
         .should()
         .dependOnClassesThat()
-        .belongToAnyOf(Progress.class, Journal.class, Ledger.class)
+        .belongToAnyOf(Progress.class, Ledger.class)
         .check(MAIN);
   }
 
@@ -277,9 +277,7 @@ class ImportRulesIT {
         .that()
         .haveNameMatching(".*[.]search[.]words[.](?!OutcomeText).*")
         .should()
-        .callMethod(Outcome.class, "text")
-        .orShould()
-        .callMethod(Outcome.class, "reason")
+        .callMethod(Quote.class, "headline")
         .check(MAIN);
   }
 
@@ -296,7 +294,8 @@ class ImportRulesIT {
                 resideInAnyPackage(
                     "io.mq.ctl.chaos.[faults|events|judge]",
                     "io.mq.ctl.os.[point|disk]",
-                    "io.mq.ctl.support.finding")));
+                    "io.mq.ctl.support.finding"))
+            .or(belongToAnyOf(JsonText.class)));
   }
 
   private static void usesOnly(String packages, DescribedPredicate<JavaClass> allowed) {

@@ -182,11 +182,12 @@ public final class Json {
 
   private static Object plain(Object value) {
     return switch (value) {
+      case JsonText text -> text.toString();
       case Record record -> fields(record);
       case List<?> list -> list.stream().map(Json::plain).toList();
       case Map<?, ?> map -> {
         Map<Object, Object> values = new LinkedHashMap<>();
-        map.forEach((key, each) -> values.put(key, plain(each)));
+        map.forEach((key, each) -> values.put(plain(key), plain(each)));
         yield values;
       }
       case Optional<?> optional -> optional.map(Json::plain).orElse(null);

@@ -194,17 +194,20 @@ public record JsonObject(Map<String, Object> fields, String path) {
     if (type instanceof ParameterizedType generic) {
       Type last = generic.getActualTypeArguments()[generic.getActualTypeArguments().length - 1];
       if (generic.getRawType() == Map.class) {
-        Map<String, Object> map = new LinkedHashMap<>();
+        Class<?> keyType = (Class<?>) generic.getActualTypeArguments()[0];
+        Map<Object, Object> map = new LinkedHashMap<>();
         JsonObject entries = has(name) ? object(name) : new JsonObject(Map.of());
         for (String key : entries.fields.keySet()) {
-          map.put(key, entries.value(key, last));
+          map.put(keyType == String.class ? key : parse(keyType, key), entries.value(key, last));
         }
         return map;
       }
       if (generic.getRawType() == Optional.class) {
         return has(name) ? Optional.of(value(name, last)) : Optional.empty();
       }
-      if (!(last instanceof Class<?> element) || element.isEnum()) {
+      if (!(last instanceof Class<?> element)
+          || element.isEnum()
+          || JsonText.class.isAssignableFrom(element)) {
         List<Object> records = new ArrayList<>();
         for (Object each : fields.get(name) instanceof List<?> lists ? lists : List.of()) {
           records.add(new JsonObject(Json.object(name, each), path).value(name, last));
@@ -214,6 +217,9 @@ public record JsonObject(Map<String, Object> fields, String path) {
       return element == String.class ? texts(name) : all(name, element.asSubclass(Record.class));
     }
     Class<?> plain = (Class<?>) type;
+    if (JsonText.class.isAssignableFrom(plain)) {
+      return parse(plain, text(name));
+    }
     if (plain.isRecord()) {
       return object(name).as(plain.asSubclass(Record.class));
     }
@@ -233,5 +239,13 @@ public record JsonObject(Map<String, Object> fields, String path) {
       return text(name, null);
     }
     return plain == long.class ? (Object) number(name, 0) : fields.get(name);
+  }
+
+  private static Object parse(Class<?> type, String text) {
+    try {
+      return type.getMethod("parse", String.class).invoke(null, text);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalArgumentException("cannot read " + describe(text) + " as " + type, e);
+    }
   }
 }

@@ -29,6 +29,7 @@ import io.mq.ctl.search.words.SearchResult;
 import io.mq.ctl.search.words.SearchResult.Stop;
 import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.search.words.TrialNames;
+import io.mq.ctl.search.words.TrialText;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import java.io.IOException;
@@ -147,9 +148,12 @@ public final class Search implements AutoCloseable {
                 acceptance.digest(),
                 TrialKeys::accepting),
             log.news())) {
-      Loop loop = new Loop(grid.layout(), options, capacity, folder.saved());
+      Loop loop = new Loop(grid.layout(), options, capacity, folder.conclusions());
       loop.accept(acceptance::accepts);
-      Trials trials = new Trials(launcher, choices, grid, options, folder.path(), log.details());
+      Reading.Quoter quoter =
+          (run, script, values) -> new TrialText(run, grid.layout(), script, values).quote();
+      Trials trials =
+          new Trials(launcher, choices, grid, options, folder.path(), log.details(), quoter);
       Search search = new Search(loop, trials, capacity.most(), folder, log);
       Stop stop;
       try (search) {

@@ -18,6 +18,7 @@ import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Quote;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.words.ResultParts;
@@ -92,7 +93,7 @@ class AcceptanceIT {
     assertEquals(
         "OK The system came back from 1 of 2 faults, within 2 s. Accepted: db:failover.",
         search.verdict());
-    assertEquals(List.of("db", "BACK", "KEEPS_FAILING (accepted)"), column(search, 0));
+    assertEquals(List.of("db", "back", "KEEPS_FAILING (accepted)"), column(search, 0));
     assertTrue(search.jobs.stream().allMatch(it -> it.job().task().findings().isEmpty()));
     assertEquals(
         "db:failover: It is known. (KEEPS_FAILING of bug.)",
@@ -234,7 +235,7 @@ class AcceptanceIT {
       FindingKey missing = allButOne.removeLast();
 
       SimulatedSearch next = new SimulatedSearch(model, 2, SimulatedSearch.options("", ""));
-      SimulatedSearch partly = search(model, "", "").from(first.saved());
+      SimulatedSearch partly = search(model, "", "").from(first.conclusions());
       for (SimulatedSearch each : Stream.of(first, next).toList()) {
         assertEquals(
             Status.OK,
@@ -251,16 +252,9 @@ class AcceptanceIT {
 
   private static Result garbled(Result it) {
     Outcome old = it.outcome();
-    String noise = "VIOLATION OK " + Integer.toHexString(old.reason().hashCode());
+    String noise = "VIOLATION OK " + Integer.toHexString(old.quote().hashCode());
     return new Result(
-        new Outcome(
-            old.kind(),
-            old.symptom(),
-            old.text(),
-            noise,
-            old.run(),
-            old.failures(),
-            old.backMillis()),
+        old.quoting(new Quote(noise, noise, List.of(noise), List.of(noise))),
         it.isWell(),
         it.isStarved(),
         it.tookMillis(),

@@ -17,7 +17,7 @@ import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.NodeError;
 import io.mq.ctl.search.model.Observed;
-import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Quote;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.support.Escape;
 import io.mq.ctl.support.finding.Status;
@@ -140,17 +140,10 @@ class AlsoSeenTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    Outcome.Run story =
-        new Outcome.Run("run", "repeat", List.of("db was killed"), List.of(), List.of());
+    List<String> story = List.of("db was killed");
+    Quote quote = new Quote("It fails.", "repeat", story, story);
     UnaryOperator<Result> fails =
-        it -> {
-          Outcome failed = failure(it, Symptom.Kind.WRONG_RESULT);
-          return changed(
-              it,
-              new Outcome(
-                  failed.kind(), failed.symptom(), failed.text(), failed.reason(), story, 0, 0),
-              false);
-        };
+        it -> changed(it, failure(it, Symptom.Kind.WRONG_RESULT).quoting(quote), false);
 
     SimulatedSearch search =
         search(soundShop(), "db:kill", "")

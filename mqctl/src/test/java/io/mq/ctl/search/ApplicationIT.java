@@ -13,6 +13,7 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.Model.Effect;
 import io.mq.ctl.search.SimulatedSearch.Running;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
@@ -105,7 +106,7 @@ class ApplicationIT {
 
     SimulatedSearch search = search(model, "points", "").withJobs(4).call(HOURS);
 
-    assertEquals(1, trials(search).filter(it -> attempt(it).point().contains("VACUUM")).count());
+    assertEquals(1, trials(search).filter(it -> attempt(it).name().contains("VACUUM")).count());
   }
 
   @Test
@@ -117,7 +118,7 @@ class ApplicationIT {
     Model model = soundShop().at("n2", Model.Occasion.PHANTOM, 30_000, 0, rare);
 
     SimulatedSearch search = search(model, "points", "").withJobs(1).call(HOURS);
-    assertEquals(1, trials(search).filter(it -> attempt(it).point().contains("RARE_")).count());
+    assertEquals(1, trials(search).filter(it -> attempt(it).name().contains("RARE_")).count());
     // The points that do come are all still tried.
     assertEquals(
         search(soundShop(), "points", "").call(HOURS).verdict().split(" of ", -1)[0],
@@ -130,15 +131,15 @@ class ApplicationIT {
         Models.application("quick tests", 300, 1)
             .at("n2", 50_000, "request HEARTBEAT on 5432 to n1");
 
-    List<String> keys =
+    List<AttemptId> keys =
         trials(search(model, "points", "").call(HOURS)).map(it -> attempt(it).key()).toList();
 
-    assertTrue(keys.stream().anyMatch(it -> it.endsWith(Attempt.SECOND)), keys.toString());
+    assertTrue(keys.stream().anyMatch(it -> it.pass() == 2), keys.toString());
     assertEquals(
         List.of(false),
         keys.stream()
-            .filter(it -> it.contains("HEARTBEAT"))
-            .map(it -> it.endsWith(Attempt.SECOND))
+            .filter(it -> it.toString().contains("HEARTBEAT"))
+            .map(it -> it.pass() == 2)
             .distinct()
             .toList());
   }
@@ -153,7 +154,7 @@ class ApplicationIT {
     assertEquals(Status.VIOLATION, search.status());
     assertEquals(
         "reset before request INSERT on 5432 to n* 16 times",
-        subject.place() + TrialNames.manner(subject, Integer.MAX_VALUE));
+        subject.name() + TrialNames.manner(subject, Integer.MAX_VALUE));
   }
 
   @Test
@@ -199,7 +200,7 @@ class ApplicationIT {
 
   @Test
   void the_jobs_of_a_matrix_of_services_together_try_all_that_the_default_search_tries() {
-    Function<String, Stream<String>> tried =
+    Function<String, Stream<AttemptId>> tried =
         only -> trials(search(shopWithWorker(), only, "").call(HOURS)).map(it -> attempt(it).key());
 
     assertEquals(
@@ -210,10 +211,9 @@ class ApplicationIT {
   @Test
   void a_search_that_is_ok_points_out_a_forgotten_term_once() {
     String reason = "The system was back. But n1 forgot its term in a restart: it led term 7.";
-    Outcome.Notes notes = new Outcome.Notes(List.of(), true, List.of(), List.of(), false);
-    Outcome.Run run =
-        new Outcome.Run("", "", List.of(), List.of(), List.of(), Optional.empty(), notes);
-    Outcome back = new Outcome(Outcome.Kind.BACK, Optional.empty(), "back", reason, run, 0, 0);
+    Outcome.Notes notes = new Outcome.Notes(true, List.of(), List.of(), false);
+    Outcome.Run run = new Outcome.Run("", List.of(), List.of(), Optional.empty(), notes);
+    Outcome back = new Outcome(Outcome.Kind.BACK, Optional.empty(), run, 0, 0).because(reason);
 
     SimulatedSearch search =
         search(soundShop(), "kill", "points")
@@ -241,11 +241,11 @@ class ApplicationIT {
         trials(search)
             .map(ApplicationIT::attempt)
             .filter(Attempt::isCell)
-            .map(Attempt::key)
+            .map(Attempt::name)
             .toList();
     String notes = String.join(" ", search.parts().notes());
     assertFalse(ran.isEmpty());
-    ran.forEach(cell -> assertTrue(notes.contains(cell + " (BACK)"), notes));
+    ran.forEach(cell -> assertTrue(notes.contains(cell + " (back in "), notes));
   }
 
   @Test
@@ -263,7 +263,7 @@ class ApplicationIT {
         trials(search)
             .map(ApplicationIT::attempt)
             .filter(it -> it.outage() == Outage.RESTART)
-            .map(it -> it.place() + TrialNames.manner(it, Integer.MAX_VALUE))
+            .map(it -> it.name() + TrialNames.manner(it, Integer.MAX_VALUE))
             .collect(Collectors.toSet()));
   }
 

@@ -97,8 +97,10 @@ class AtPointsIT {
   void no_fault_waits_for_a_point_that_has_come_only_before_faults_begin() {
     SimulatedSearch search = search(soundShop(), "request HELLO*,reply INSERT", "").call(HOURS);
 
-    assertEquals(Status.OK, search.status(), search.verdict());
-    assertTrue(search.verdict().contains("5 did not occur again"), search.verdict());
+    assertTrue(
+        search.verdict().matches("UNDECIDED .* select: request HELLO[*]."), search.verdict());
+    String screen = search.result().lines(false).toString();
+    assertTrue(screen.contains("5 did not occur again"), screen);
     assertTrue(
         search.jobs.stream()
             .flatMap(it -> it.result().stream())
@@ -218,11 +220,12 @@ class AtPointsIT {
     SimulatedSearch first = ofPublisher("kill before sync orders").call(HOURS);
     assertEquals(Status.OK, first.status(), first.verdict());
 
-    SimulatedSearch second = ofPublisher("kill before sync odrers").from(first.saved()).call(HOURS);
+    SimulatedSearch second =
+        ofPublisher("kill before sync odrers").from(first.conclusions()).call(HOURS);
 
     assertEquals(Status.UNDECIDED, second.status(), second.verdict());
     String screen = second.result().lines(false).toString();
-    assertTrue(screen.contains("has seen: kill before sync odrers."), screen);
+    assertTrue(screen.contains("select: kill before sync odrers."), screen);
   }
 
   @Test
@@ -231,7 +234,8 @@ class AtPointsIT {
         ofPublisher("kill before sync orders,reset before sync orders").call(HOURS);
 
     assertTrue(
-        search.verdict().matches("UNDECIDED .* seen: reset before sync orders."), search.verdict());
+        search.verdict().matches("UNDECIDED .* select: reset before sync orders."),
+        search.verdict());
   }
 
   @Test
@@ -249,7 +253,7 @@ class AtPointsIT {
     assertEquals(
         List.of(Outage.KILL),
         search(model, "", "").call(HOURS).progress().tallies().stream()
-            .filter(it -> it.point().contains("wal/"))
+            .filter(it -> it.attempt().toString().contains("wal/"))
             .map(it -> it.outage())
             .distinct()
             .toList());
@@ -290,13 +294,15 @@ class AtPointsIT {
     SimulatedSearch lucky = search(once, "", "").callUntilViolation(180_000);
 
     assertEquals(Status.OK, sound.status(), sound.verdict());
-    assertTrue(sound.progress().tallies().stream().noneMatch(it -> it.point().contains("wal/")));
+    assertTrue(
+        sound.progress().tallies().stream()
+            .noneMatch(it -> it.attempt().toString().contains("wal/")));
     assertTrue(sound.parts().notes().getFirst().contains("(db) are tried only to follow up"));
     assertEquals(
         List.of("kill before sync wal/# after write"),
         lucky.progress().findings().stream()
             .filter(Suspicion::isProven)
-            .map(it -> it.subject().place())
+            .map(it -> it.subject().name())
             .toList());
   }
 }

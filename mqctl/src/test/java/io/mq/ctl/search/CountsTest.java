@@ -36,14 +36,9 @@ class CountsTest {
     Symptom symptom = new Symptom(kind, label, label, "it fails", Optional.empty(), 1_000);
     return changed(
         result,
-        new Outcome(
-            Outcome.Kind.FAILED,
-            Optional.of(symptom),
-            label,
-            "It fails.",
-            result.outcome().run(),
-            0,
-            0),
+        new Outcome(Outcome.Kind.FAILED, Optional.of(symptom), result.outcome().run(), 0, 0)
+            .quoting(result.outcome().quote())
+            .because("It fails."),
         false);
   }
 
@@ -77,7 +72,7 @@ class CountsTest {
 
     List<Integer> left =
         lines.stream()
-            .filter(it -> it.matches("\\S+:\\S+.*: BACK \\[\\d+ trials? left]"))
+            .filter(it -> it.matches("\\S+:\\S+.*: back in .* \\[\\d+ trials? left]"))
             .map(it -> Integer.parseInt(it.replaceAll(".*\\[| trial.*", "")))
             .toList();
     long trials = search.jobs.stream().filter(it -> !it.job().task().attempts().isEmpty()).count();
@@ -102,12 +97,11 @@ class CountsTest {
 
   private static Result beforeAnyFault(Result result) {
     Outcome old = result.outcome();
-    Outcome.Notes notes = new Outcome.Notes(List.of(), false, List.of(), List.of(), true);
+    Outcome.Notes notes = new Outcome.Notes(false, List.of(), List.of(), true);
     Outcome.Run run =
-        new Outcome.Run(
-            old.run().folder(), "", List.of(), List.of(), List.of(), Optional.empty(), notes);
+        new Outcome.Run(old.run().folder(), List.of(), List.of(), Optional.empty(), notes);
     return result.with(
-        new Outcome(old.kind(), old.symptom(), old.text(), "No fault needed.", run, 0, 0));
+        new Outcome(old.kind(), old.symptom(), run, 0, 0).because("No fault needed."));
   }
 
   @Test

@@ -50,28 +50,45 @@ class EveryRequestIT {
   }
 
   @Test
-  void a_search_at_points_is_ok_only_if_each_fault_that_it_names_was_tried_at_one() {
+  void a_search_at_points_is_ok_only_if_each_value_that_it_names_was_tried_at_one() {
     List<String> faults = List.of("kill", "reset", "pause", "restart", "power-loss", "disk-full");
+    List<String> services = List.of("", "db:", "web:");
     List<String> patterns = List.of("points", "write *", "reply *", "request *");
     int passed = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed * 7_919);
-      List<String> named = random.ints(2, 0, faults.size()).mapToObj(faults::get).toList();
-      String only = String.join(",", named) + "," + patterns.get(random.nextInt(patterns.size()));
+      // One fault on two services is the case in which one of them can hide the other.
+      String first = drawn(faults, random);
+      List<String> named =
+          seed % 2 == 0
+              ? List.of("db:" + first, "web:" + first)
+              : List.of(first, drawn(services, random) + drawn(faults, random));
+      String only = String.join(",", named) + "," + drawn(patterns, random);
 
       SimulatedSearch search = search(Stories.soundShop(), only);
 
-      List<String> tried =
-          search.jobs.stream()
-              .flatMap(it -> it.job().task().attempts().stream())
-              .filter(it -> !it.point().isEmpty())
-              .map(it -> it.outage().word())
-              .toList();
+      List<String> struck = new ArrayList<>();
+      search.jobs.stream()
+          .flatMap(it -> it.result().stream())
+          .flatMap(it -> it.faults().begun().stream())
+          .filter(it -> !it.point().isEmpty())
+          .forEach(it -> {
+            struck.add(it.name());
+            search
+                .progress()
+                .layout()
+                .names(it.nodes())
+                .forEach(name -> struck.add(name + ":" + it.name()));
+          });
       boolean isOk = search.status() == Status.OK;
-      assertEquals(tried.containsAll(named), isOk, only + ": " + search.verdict());
+      assertEquals(struck.containsAll(named), isOk, only + ": " + search.verdict());
       passed += isOk ? 1 : 0;
     }
     assertTrue(passed > 0 && passed < SEEDS, passed + " were OK");
+  }
+
+  private static String drawn(List<String> words, Random random) {
+    return words.get(random.nextInt(words.size()));
   }
 
   @Test
@@ -83,7 +100,8 @@ class EveryRequestIT {
       old.naming = Optional.of(_ -> "reply POST /orders on 80 to n2");
       SimulatedSearch before = search(old, "reset");
       String state =
-          Json.write(Json.object("format", 4L, "salt", "", "search", Json.fields(before.saved())));
+          Json.write(
+              Json.object("format", 4L, "salt", "", "search", Json.fields(before.conclusions())));
       Model model = DrawnRequests.failingAt(buggy, ledger(Ids.NUMBER, routes));
 
       SimulatedSearch after =
@@ -104,7 +122,7 @@ class EveryRequestIT {
       SimulatedSearch search = search(model, "reset before reply");
 
       assertEquals(Status.OK, search.status(), model.name);
-      assertTrue(search.progress().places().size() <= 30, ids + ": " + search.verdict());
+      assertTrue(search.progress().points().size() <= 30, ids + ": " + search.verdict());
     }
   }
 

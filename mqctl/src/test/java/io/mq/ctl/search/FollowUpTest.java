@@ -69,7 +69,7 @@ class FollowUpTest {
             .filter(Task.Try.class::isInstance)
             .map(it -> it.attempts().getFirst())
             .filter(it -> !it.isCell() || it.outage() != Outage.RESET)
-            .map(Attempt::place)
+            .map(Attempt::name)
             .toList();
     assertTrue(next.stream().allMatch(it -> it.startsWith("reset before reply")), next.toString());
     assertTrue(next.contains("reset before reply INSERT on 5432 to n*"), next.toString());

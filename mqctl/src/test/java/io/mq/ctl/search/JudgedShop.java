@@ -163,7 +163,8 @@ final class JudgedShop {
             false,
             false);
     Result read =
-        new Reading(run, layout, once, Optional.empty(), 0).result(false, List.of(), List.of());
+        new Reading(run, layout, once, Optional.empty(), 0, Stories.quoter(layout))
+            .result(false, List.of(), List.of());
     // The simulated cluster knows the points, and how many passes fit between the faults.
     Result.Tests own = read.tests();
     return new Result(

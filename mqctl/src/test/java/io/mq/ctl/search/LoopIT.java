@@ -289,7 +289,7 @@ class LoopIT {
             .call(HOURS);
 
     Task.Try first = (Task.Try) trials(search).getFirst().job().task();
-    assertEquals("db:kill", first.attempts().getFirst().key());
+    assertEquals("db:kill", first.attempts().getFirst().name());
     assertEquals(Status.OK, search.status(), search.verdict());
   }
 
@@ -450,9 +450,7 @@ class LoopIT {
             .findFirst()
             .orElseThrow();
     Attempt aimed = trial.job().task().attempts().getFirst();
-    Attempt onAny =
-        new Attempt(
-            aimed.key(), aimed.point(), aimed.share(), aimed.moves(), List.of("n1", "n2"), "");
+    Attempt onAny = new Attempt(aimed.key(), aimed.share(), aimed.moves(), List.of("n1", "n2"));
     List<String> lines = new ArrayList<>();
 
     new Narrator(new SearchLog(lines::add, lines::add, _ -> {}, _ -> {}), Path.of("runs"), () -> 0)

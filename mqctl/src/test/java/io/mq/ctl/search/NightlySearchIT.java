@@ -9,8 +9,10 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Suspicion;
-import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.loop.Conclusions;
+import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Outdated;
@@ -31,7 +33,8 @@ class NightlySearchIT {
   private static final long NIGHT = 45_000;
   private static final long HOURS = 36_000_000;
 
-  private static SimulatedSearch night(Model model, Options options, Saved before, long millis) {
+  private static SimulatedSearch night(
+      Model model, Options options, Conclusions before, long millis) {
     return new SimulatedSearch(model, 1, options)
         .withJobs(1)
         .from(before.afterChange(model.layout(), options, (_, _) -> false))
@@ -39,21 +42,22 @@ class NightlySearchIT {
   }
 
   private static List<String> cells(SimulatedSearch search) {
-    return search.saved().tallies().stream()
+    return search.conclusions().tallies().stream()
         .map(Tally::attempt)
-        .filter(key -> !key.endsWith(Attempt.SECOND))
+        .filter(key -> key.pass() == 1)
+        .map(AttemptId::toString)
         .toList();
   }
 
   @Test
   void it_tries_each_cell_before_it_repeats_the_oldest_and_is_never_ok() {
     Model model = Stories.soundShop();
-    List<String> all = cells(night(model, OPTIONS, Saved.START, HOURS));
-    SimulatedSearch search = night(model, OPTIONS, Saved.START, NIGHT);
+    List<String> all = cells(night(model, OPTIONS, Conclusions.START, HOURS));
+    SimulatedSearch search = night(model, OPTIONS, Conclusions.START, NIGHT);
     List<String> first = cells(search);
     List<String> tried = new ArrayList<>(first);
     for (int nights = 0; tried.size() <= all.size() && nights < 200; nights++) {
-      search = night(model, OPTIONS, search.saved(), NIGHT);
+      search = night(model, OPTIONS, search.conclusions(), NIGHT);
       tried.addAll(cells(search));
       assertTrue(search.result().isOnlyUnfinished(), search.verdict());
     }
@@ -66,8 +70,8 @@ class NightlySearchIT {
   @Test
   void a_finding_is_tried_again_first_and_is_gone_after_its_fix() {
     Model broken = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.stops());
-    Saved found =
-        new SimulatedSearch(broken, 1, OPTIONS).withJobs(1).callUntilViolation(HOURS).saved();
+    Conclusions found =
+        new SimulatedSearch(broken, 1, OPTIONS).withJobs(1).callUntilViolation(HOURS).conclusions();
 
     assertEquals(
         Status.VIOLATION, night(broken, OPTIONS, found, 1).status(), "however short the night is");
@@ -75,7 +79,7 @@ class NightlySearchIT {
     assertEquals(Status.OK, fixed.status());
     String said =
         "An earlier finding did not show again in "
-            + found.findings().getFirst().subject().place()
+            + found.findings().getFirst().subject().name()
             + ". If it depends on timing";
     assertTrue(
         fixed.result().lines(false).toString().contains(said),
@@ -93,10 +97,17 @@ class NightlySearchIT {
         .with(it -> it.speaksHttp = true);
   }
 
-  private static SimulatedSearch after(Saved closed, Model model, long millis) {
+  private static Conclusions afterEnd(Conclusions closed, Model model) {
+    return closed
+        .afterEnd(model.layout(), OPTIONS, (_, _) -> false)
+        .map(Conclusions::of)
+        .orElse(Conclusions.START);
+  }
+
+  private static SimulatedSearch after(Conclusions closed, Model model, long millis) {
     return new SimulatedSearch(model, 2, OPTIONS)
         .withJobs(1)
-        .from(closed.afterEnd(model.layout(), OPTIONS, (_, _) -> false))
+        .from(afterEnd(closed, model))
         .call(millis);
   }
 
@@ -104,7 +115,7 @@ class NightlySearchIT {
   void no_later_search_turns_green_until_the_trial_of_a_confirmed_finding_has_passed() {
     for (Outage outage : List.of(Outage.KILL, Outage.SLOW, Outage.FAILOVER, Outage.MAINTENANCE)) {
       Model broken = exitingAfter(outage);
-      SimulatedSearch search = after(Saved.START, broken, HOURS);
+      SimulatedSearch search = after(Conclusions.START, broken, HOURS);
       assertTrue(
           search.progress().isClosed() && search.status() == Status.VIOLATION, outage.word());
 
@@ -113,16 +124,15 @@ class NightlySearchIT {
           new SimulatedSearch(broken, 3, OPTIONS)
               .distorting(
                   it -> Stories.changed(it, Stories.failure(it, Symptom.Kind.NOT_BACK), false))
-              .from(search.saved().afterEnd(broken.layout(), OPTIONS, (_, _) -> false))
+              .from(afterEnd(search.conclusions(), broken))
               .call(HOURS);
       assertTrue(blocked.progress().isClosed(), blocked.verdict());
 
-      for (Saved before : List.of(search.saved(), blocked.saved())) {
+      for (Conclusions before : List.of(search.conclusions(), blocked.conclusions())) {
         assertFalse(after(before, broken, 1).result().isOnlyUnfinished(), outage.word());
         SimulatedSearch fixed = after(before, exitingAfter(outage).fixed(), HOURS);
         assertEquals(Status.OK, fixed.status(), fixed.verdict());
-        assertEquals(
-            Saved.START, fixed.saved().afterEnd(broken.layout(), OPTIONS, (_, _) -> false));
+        assertEquals(Conclusions.START, afterEnd(fixed.conclusions(), broken));
       }
     }
   }
@@ -131,14 +141,15 @@ class NightlySearchIT {
   void a_finding_whose_point_no_longer_comes_keeps_each_night_from_ok() {
     Options options = SimulatedSearch.options("", "");
     Model broken = Models.named("crash in recovery");
-    Saved found = new SimulatedSearch(broken, 1, options).callUntilViolation(HOURS).saved();
+    Conclusions found =
+        new SimulatedSearch(broken, 1, options).callUntilViolation(HOURS).conclusions();
     Model fixed =
         Models.named("crash in recovery")
             .with(it ->
                 it.spots.removeIf(spot -> spot.point().toString().contains("checkpoint.tmp")));
 
     SimulatedSearch first = night(fixed, options, found, HOURS);
-    SimulatedSearch second = night(fixed, options, first.saved(), HOURS);
+    SimulatedSearch second = night(fixed, options, first.conclusions(), HOURS);
 
     for (SimulatedSearch search : List.of(first, second)) {
       assertTrue(
@@ -168,8 +179,8 @@ class NightlySearchIT {
   @Test
   void a_point_that_failed_stays_with_its_service_when_a_new_service_takes_its_number() {
     Options options = SimulatedSearch.options("reset before reply INCR", "");
-    Saved found =
-        new SimulatedSearch(withStores("db"), 1, options).callUntilViolation(HOURS).saved();
+    Conclusions found =
+        new SimulatedSearch(withStores("db"), 1, options).callUntilViolation(HOURS).conclusions();
 
     SimulatedSearch search = night(withStores("cache", "db"), options, found, HOURS);
 
@@ -179,8 +190,8 @@ class NightlySearchIT {
   @Test
   void a_point_that_failed_is_not_tried_on_the_service_that_has_replaced_its_own() {
     Options options = SimulatedSearch.options("reset before reply INCR", "");
-    Saved found =
-        new SimulatedSearch(withStores("db"), 1, options).callUntilViolation(HOURS).saved();
+    Conclusions found =
+        new SimulatedSearch(withStores("db"), 1, options).callUntilViolation(HOURS).conclusions();
 
     SimulatedSearch search = night(withStores("cache"), options, found, HOURS);
 
@@ -196,7 +207,7 @@ class NightlySearchIT {
     raft.failsOver = false;
 
     SimulatedSearch first = night(raft, options, afterFailures("storm blackout"), HOURS);
-    SimulatedSearch second = night(raft, options, first.saved(), HOURS);
+    SimulatedSearch second = night(raft, options, first.conclusions(), HOURS);
 
     assertTrue(first.verdict().startsWith(MISSED + "storm blackout."), first.verdict());
     assertTrue(second.verdict().startsWith(MISSED + "storm blackout."), second.verdict());
@@ -209,14 +220,7 @@ class NightlySearchIT {
             .distorting(it ->
                 it.faults().begun().stream().anyMatch(fault -> fault.name().equals("reset"))
                     ? it.with(
-                        new Outcome(
-                            Outcome.Kind.IDLE,
-                            Optional.empty(),
-                            "no traffic",
-                            "No packet met the fault.",
-                            it.outcome().run(),
-                            0,
-                            0))
+                        new Outcome(Outcome.Kind.IDLE, Optional.empty(), it.outcome().run(), 0, 0))
                     : it)
             .from(afterFailures("db:reset"))
             .call(HOURS);
@@ -228,7 +232,8 @@ class NightlySearchIT {
   void a_point_that_failed_is_not_forgotten_although_only_a_recovery_shows_it() {
     Model model = Models.named("crash in recovery");
     Options options = SimulatedSearch.options("", "");
-    Saved found = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS).saved();
+    Conclusions found =
+        new SimulatedSearch(model, 1, options).callUntilViolation(HOURS).conclusions();
 
     assertFalse(night(model, options, found, 1).result().isOnlyUnfinished());
     assertEquals(Status.VIOLATION, night(model, options, found, 4 * NIGHT).status());
@@ -239,7 +244,7 @@ class NightlySearchIT {
     Model model = Stories.shopWithBugInDatabase();
     Options usual = SimulatedSearch.options("", "");
     Options deep = Stories.deepOptions("", "", 1);
-    Saved found = new SimulatedSearch(model, 1, deep).callUntilViolation(HOURS).saved();
+    Conclusions found = new SimulatedSearch(model, 1, deep).callUntilViolation(HOURS).conclusions();
 
     assertEquals(Status.VIOLATION, night(model, usual, found, HOURS).status());
     SimulatedSearch fixed = night(Stories.soundShop(), usual, found, HOURS);
@@ -261,7 +266,7 @@ class NightlySearchIT {
 
   @Test
   void a_failure_that_cannot_be_tried_again_is_named_and_keeps_the_search_from_ok() {
-    Saved before = afterFailures("cache:kill", "cache:pause");
+    Conclusions before = afterFailures("cache:kill", "cache:pause");
 
     SimulatedSearch search = night(Stories.soundShop(), OPTIONS, before, HOURS);
 
@@ -286,9 +291,9 @@ class NightlySearchIT {
             .call(NIGHT);
     assertTrue(cells(busy).contains("db:kill"), cells(busy).toString());
 
-    Saved next = busy.saved().afterChange(model.layout(), OPTIONS, (_, _) -> false);
+    Entry.Inherited next = busy.conclusions().afterChange(model.layout(), OPTIONS, (_, _) -> false);
 
-    assertTrue(next.outdated().orElseThrow().hasFailed("db:kill"));
+    assertTrue(next.outdated().hasFailed(AttemptId.parse("db:kill")));
   }
 
   @Test
@@ -297,17 +302,17 @@ class NightlySearchIT {
     Options options = SimulatedSearch.options("", "");
     for (Model model : Models.all().stream().filter(it -> it.layout().hasTests()).toList()) {
       SimulatedSearch search = new SimulatedSearch(model, 1, options).call(2 * NIGHT);
-      Saved found = search.saved();
-      Outdated outdated =
-          found.afterChange(model.layout(), options, (_, _) -> false).outdated().orElseThrow();
+      Conclusions found = search.conclusions();
+      Outdated outdated = found.afterChange(model.layout(), options, (_, _) -> false).outdated();
       for (Suspicion finding : found.findings()) {
         for (Attempt step : finding.recipe().steps()) {
           if (search.progress().known().hasSurvived(step.key())
               && found.findings().stream()
-                  .noneMatch(it -> it.subject().place().equals(step.place()))) {
+                  .noneMatch(it -> it.subject().key().place().equals(step.key().place()))) {
             withEarlierSteps++;
             assertFalse(
-                outdated.places().containsValue(step.place()), model.name + ": " + step.place());
+                outdated.failed().containsValue(step.key().place()),
+                model.name + ": " + step.name());
           }
         }
       }

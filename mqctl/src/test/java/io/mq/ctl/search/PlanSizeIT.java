@@ -5,9 +5,7 @@ import static io.mq.ctl.search.Stories.search;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.mq.ctl.search.judge.Ledger.Tally;
-import io.mq.ctl.search.loop.Saved;
-import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.loop.Conclusions;
 import io.mq.ctl.support.finding.Status;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +20,7 @@ class PlanSizeIT {
 
   private static Set<String> tried(SimulatedSearch search, String start) {
     return search.progress().tallies().stream()
-        .map(Tally::attempt)
+        .map(it -> it.attempt().toString())
         .filter(it -> it.startsWith(start))
         .map(it -> it.substring(start.length()))
         .collect(Collectors.toSet());
@@ -64,7 +62,7 @@ class PlanSizeIT {
   void a_result_for_the_leader_stays_in_the_table_when_a_search_continues_without_deep() {
     SimulatedSearch first = deep("long-stop").call(HOURS);
 
-    SimulatedSearch second = search(raft, "long-stop", "points").from(first.saved());
+    SimulatedSearch second = search(raft, "long-stop", "points").from(first.conclusions());
 
     assertEquals(Stories.column(first, 0), Stories.column(second, 0));
     assertEquals(List.of(), second.progress().unasked());
@@ -73,8 +71,8 @@ class PlanSizeIT {
   @Test
   void after_a_change_a_trial_that_had_failed_runs_again_although_only_a_deep_search_plans_it() {
     String routine = ":write snap.tmp after create|long|disk-full|STAYS_FULL";
-    List<String> failed = List.of("leader:long-stop", routine, routine + Attempt.SECOND);
-    Saved changed = Stories.afterFailures(failed.toArray(String[]::new));
+    List<String> failed = List.of("leader:long-stop", routine, routine + "|2");
+    Conclusions changed = Stories.afterFailures(failed.toArray(String[]::new));
 
     SimulatedSearch search = search(raft, "kill,long-stop,disk-full", "").from(changed).call(HOURS);
 

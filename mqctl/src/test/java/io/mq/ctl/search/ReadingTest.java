@@ -11,6 +11,7 @@ import io.mq.ctl.search.drive.Reading;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.NodeError;
+import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.shops.Shop;
 import io.mq.ctl.search.shops.ShopTrial;
@@ -31,7 +32,9 @@ class ReadingTest {
 
   @Test
   void a_wait_for_lost_work_is_no_part_of_the_time_to_come_back() throws IOException {
-    assertEquals("After n2 was killed, the system was back in 1 s.", readKill().outcome().reason());
+    Outcome outcome = readKill().result(false, List.of(), List.of()).outcome();
+
+    assertEquals("After n2 was killed, the system was back in 1 s.", outcome.quote().headline());
   }
 
   @Test
@@ -66,6 +69,6 @@ class ReadingTest {
         new Model("shop", 200).service("payments", 1, false).service("shop", 1, false).layout();
     Task.Script script = new Task.Script(List.of(kill), 0, 0, Optional.empty(), 0, false, false);
 
-    return new Reading(run, layout, script, Optional.empty(), 0);
+    return new Reading(run, layout, script, Optional.empty(), 0, Stories.quoter(layout));
   }
 }

@@ -9,8 +9,8 @@ import io.mq.ctl.chaos.events.Cued.FaultBegun;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.words.report.JunitFile;
 import io.mq.ctl.os.point.PointPattern;
-import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.judge.Try;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Result;
@@ -90,13 +90,13 @@ final class Recount {
           assertTrue(counts.find(), screen);
           int tries = number(counts.group(2), 1);
           long missedShortenings =
-              search.progress().known().journal.of(finding.id()).stream()
-                  .filter(it -> it.purpose() == Journal.Purpose.SHORTENING && !it.shows(finding))
+              finding.tries().stream()
+                  .filter(it -> it.purpose() == Try.Purpose.SHORTENING && !it.shows(finding))
                   .count();
           assertEquals(1 + repeats.size(), tries + missedShortenings, screen);
           long alike =
               repeats.stream()
-                  .filter(it -> it.outcome().text().equals(finding.outcome().text()))
+                  .filter(it -> it.outcome().shows(kind -> finding.outcome().shows(kind::equals)))
                   .count();
           assertTrue(number(counts.group(1), 1) <= 1 + alike, screen);
         }
@@ -154,10 +154,11 @@ final class Recount {
             .flatMap(it -> it.faults().begun().stream())
             .map(FaultBegun::point)
             .collect(Collectors.toSet());
-    for (Progress.Place place : search.progress().places()) {
+    for (Progress.PointResults place : search.progress().points()) {
       PointPattern pattern = PointPattern.exactly(place.point().point().name());
       assertTrue(
-          !place.wasTried() || struck.stream().anyMatch(pattern::matches), place.point().key());
+          !place.wasTried() || struck.stream().anyMatch(pattern::matches),
+          place.point().key().toString());
     }
     if (search.progress().seeksPoints() && search.progress().pace().isPresent()) {
       long planned =

@@ -8,6 +8,7 @@ import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Replay;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.store.EntryJson;
 import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.support.finding.AcceptedEntry;
@@ -40,11 +41,11 @@ class ReplayIT {
         replay.add(assertDoesNotThrow(() -> EntryJson.read(Json.parse(line))));
       }
       read = entries.size();
-      assertEquals(search.saved(), replay.saved());
+      assertEquals(search.conclusions(), replay.conclusions());
       assertEquals(keys(search.progress().open()), keys(replay.progress().orElseThrow().open()));
     }
 
-    private static List<String> keys(List<Attempt> attempts) {
+    private static List<AttemptId> keys(List<Attempt> attempts) {
       return attempts.stream().map(Attempt::key).toList();
     }
   }
@@ -96,6 +97,6 @@ class ReplayIT {
 
     follower.accept(search);
 
-    assertEquals(1, search.saved().observations().failedStarts().size());
+    assertEquals(1, search.conclusions().observations().failedStarts().size());
   }
 }

@@ -46,7 +46,7 @@ class ShardLawsIT {
   private static SimulatedSearch merged(Model model, List<SimulatedSearch> shards) {
     Replay replay = new Replay(TrialKeys::accepting);
     shards.forEach(it -> replay.add(new Entry.OfShard(it.entries())));
-    return new SimulatedSearch(model, 0, OPTIONS).from(replay.saved());
+    return new SimulatedSearch(model, 0, OPTIONS).from(replay.conclusions());
   }
 
   private static List<SimulatedSearch.Running> jobs(List<SimulatedSearch> searches) {

@@ -19,6 +19,7 @@ import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Quote;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Task;
@@ -490,22 +491,19 @@ final class SimulatedCluster {
       Outcome.Run evidence =
           new Outcome.Run(
               "run-" + ++model.runs,
-              "repeat",
-              List.of(),
               victims,
               leads(),
               Optional.of(List.of("TEST FAILS: bug: expected 1, got 2"))
                   .filter(_ -> wrongAnswer.equals(Optional.of("bug"))),
-              new Outcome.Notes(List.of(), false, List.of(), storms, false));
+              new Outcome.Notes(false, List.of(), storms, false));
       return new Result(
-          new Outcome(
-              kind,
-              symptom,
-              text,
-              text + " of " + symptom.map(Symptom::cause).orElse("nothing") + ".",
-              evidence,
-              failures,
-              model.restartMillis + noticeMillis),
+          new Outcome(kind, symptom, evidence, failures, model.restartMillis + noticeMillis)
+              .quoting(
+                  new Quote(
+                      text + " of " + symptom.map(Symptom::cause).orElse("nothing") + ".",
+                      "repeat",
+                      List.of(),
+                      List.of())),
           isWell,
           symptom.filter(it -> it.cause().equals("stall")).isPresent(),
           now - start,

@@ -9,9 +9,9 @@ import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Conclusions;
 import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Loop;
+import io.mq.ctl.search.loop.Loops;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Progress;
-import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Layout;
@@ -84,7 +84,7 @@ public final class SimulatedSearch {
     acceptance = new TrialKeys(AcceptedFindings.none("search"), layout);
     // The first numbers of generators with close seeds are close, too.
     random = new Random(new SplittableRandom(seed).nextLong());
-    from(Saved.START);
+    from(Conclusions.START);
   }
 
   /** Returns the default options, apart from those given. */
@@ -132,14 +132,20 @@ public final class SimulatedSearch {
     return this;
   }
 
-  /** Continues with the conclusions of another search. */
-  public SimulatedSearch from(Saved saved) {
+  /** Continues with the conclusions of another search, whose entries it does not have. */
+  public SimulatedSearch from(Conclusions saved) {
     entries.clear();
-    entries.add(new Entry.Inherited(saved));
+    if (saved.tallies().isEmpty() && saved.outdated().isPresent()) {
+      entries.add(new Entry.Inherited(saved.outdated().get(), saved.catalog().points()));
+    }
     return begin(saved);
   }
 
-  private SimulatedSearch begin(Saved saved) {
+  SimulatedSearch from(Entry.Inherited inherited) {
+    return from(Conclusions.of(inherited));
+  }
+
+  private SimulatedSearch begin(Conclusions saved) {
     entries.add(new Entry.Call(layout, options, acceptance.file().entries()));
     loop = new Loop(layout, options, capacity, saved);
     loop.accept(acceptance::accepts);
@@ -155,7 +161,7 @@ public final class SimulatedSearch {
   /** Begins a call. {@link ReplayIT} shows that reading its entries would give the same. */
   private SimulatedSearch beginAgain() {
     entries.addAll(loop.drain());
-    return begin(saved());
+    return begin(conclusions());
   }
 
   /** Uses these entries from now on, as a new call would. */
@@ -288,8 +294,8 @@ public final class SimulatedSearch {
     return mostAtOnce;
   }
 
-  public Saved saved() {
-    return Conclusions.of(loop);
+  public Conclusions conclusions() {
+    return Loops.conclusions(loop);
   }
 
   public Progress progress() {

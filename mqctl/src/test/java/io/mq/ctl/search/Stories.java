@@ -6,12 +6,18 @@ import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
-import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.drive.Reading;
+import io.mq.ctl.search.loop.Conclusions;
+import io.mq.ctl.search.loop.Entry;
+import io.mq.ctl.search.model.AttemptId;
+import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Outdated;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Result;
+import io.mq.ctl.search.words.TrialText;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -60,29 +66,20 @@ public final class Stories {
   }
 
   /** Returns a search in which only these trials have run before a change, and have failed. */
-  public static Saved afterFailures(String... keys) {
-    Map<String, String> places = Stream.of(keys).collect(Collectors.toMap(key -> key, key -> key));
-    Saved start = Saved.START;
-    return new Saved(
-        start.calm(),
-        start.company(),
-        start.catalog(),
-        start.tallies(),
-        start.trust(),
-        start.oddities(),
-        start.findings(),
-        0,
-        start.spentMillis(),
-        Optional.of(Outdated.NONE.plus(List.of(keys), places)),
-        start.journal(),
-        start.observations(),
-        0,
-        Map.of());
+  public static Conclusions afterFailures(String... keys) {
+    Map<AttemptId, Place> places =
+        Stream.of(keys)
+            .map(AttemptId::parse)
+            .collect(Collectors.toMap(key -> key, AttemptId::place));
+    return Conclusions.of(
+        new Entry.Inherited(Outdated.NONE.plus(List.of(), List.of(), places), List.of()));
   }
 
-  /** Returns the name of a service, and its cells. */
+  /** Returns the name of a service, and its cells without their times and counts. */
   public static List<String> column(SimulatedSearch search, int service) {
-    return search.parts().column(service);
+    return search.parts().column(service).stream()
+        .map(it -> it.replaceFirst("^back in .*", "back"))
+        .toList();
   }
 
   /** Lets each run with a fault have one failure. */
@@ -127,14 +124,9 @@ public final class Stories {
 
   static Outcome failure(Result result, Symptom.Kind kind) {
     Symptom symptom = new Symptom(kind, "it", "FAILS", "it fails", Optional.empty(), 1_000);
-    return new Outcome(
-        Outcome.Kind.FAILED,
-        Optional.of(symptom),
-        "FAILS",
-        "It fails.",
-        result.outcome().run(),
-        0,
-        0);
+    return new Outcome(Outcome.Kind.FAILED, Optional.of(symptom), result.outcome().run(), 0, 0)
+        .quoting(result.outcome().quote())
+        .because("It fails.");
   }
 
   /** Makes the first run with a fault fail in this way, and no other. */
@@ -144,5 +136,10 @@ public final class Stories {
         result.faults().haveActed() && left.remove(kind)
             ? changed(result, failure(result, kind), false)
             : result;
+  }
+
+  /** Words a judged run as the command does. */
+  static Reading.Quoter quoter(Layout layout) {
+    return (run, script, values) -> new TrialText(run, layout, script, values).quote();
   }
 }

@@ -13,7 +13,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.Model.Effect;
-import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Observed;
 import io.mq.ctl.search.model.Remark;
 import io.mq.ctl.search.model.Result;
@@ -39,9 +38,9 @@ class TableTest {
         search(Models.named(name).fixed(), "web-1,web-2,kill", "points").call(HOURS);
 
     assertEquals("OK The system came back from all 2 faults, within 2 s.", shared.verdict());
-    assertEquals(List.of("web-1", "BACK", "as web-2"), column(shared, 0));
+    assertEquals(List.of("web-1", "back", "as web-2"), column(shared, 0));
     assertEquals(List.of("web-5", "as web-1", "as web-2"), column(shared, 4));
-    assertEquals(List.of("web-2", "BACK"), column(named, 1));
+    assertEquals(List.of("web-2", "back"), column(named, 1));
   }
 
   @Test
@@ -50,7 +49,7 @@ class TableTest {
         search(Models.named("stale leader after a long cut"), "kill", "points").call(HOURS);
 
     assertEquals(
-        List.of(List.of("n1", "BACK"), List.of("n2", "as n1"), List.of("n3", "BACK")),
+        List.of(List.of("n1", "back"), List.of("n2", "as n1"), List.of("n3", "back")),
         List.of(column(search, 0), column(search, 1), column(search, 2)));
   }
 
@@ -72,14 +71,14 @@ class TableTest {
                 it.job().task() instanceof Task.Try task
                     ? task.attempts().stream()
                     : Stream.empty())
-            .map(Attempt::key)
+            .map(it -> it.key().toString())
             .distinct()
             .toList();
 
     assertEquals(List.of("db:kill", "db:restart", "db:pause"), cells.subList(0, 3));
     assertTrue(cells.contains("db:long-cut") && !cells.contains("web:long-cut"), cells.toString());
     assertEquals(
-        List.of("web", "BACK"), column(search(soundShop(), "web:vanish", "").call(HOURS), 0));
+        List.of("web", "back"), column(search(soundShop(), "web:vanish", "").call(HOURS), 0));
   }
 
   @Test
@@ -88,7 +87,7 @@ class TableTest {
     SimulatedSearch search = search(model, "", "").call(720_000);
 
     assertEquals(
-        Collections.nCopies(Outage.ofTable().size(), "BACK"),
+        Collections.nCopies(Outage.ofTable().size(), "back"),
         column(search, 0).stream().skip(1).toList());
   }
 
@@ -145,7 +144,7 @@ class TableTest {
     SimulatedSearch missed = search(worker, "kill", "points").call(HOURS);
     SimulatedSearch notMissed = search(idler, "kill", "points").call(HOURS);
 
-    assertEquals(List.of("web", "BACK"), column(missed, 1));
+    assertEquals(List.of("web", "back"), column(missed, 1));
     assertEquals(List.of(), missed.parts().blindSpots());
     assertEquals(List.of("web", "no test"), column(notMissed, 1));
     assertTrue(
@@ -224,7 +223,7 @@ class TableTest {
     SimulatedSearch search = exitingInRuns(1, 3).call(HOURS);
 
     assertEquals(
-        List.of("db", "BACK", "BACK", "BACK", "BACK", "BACK", "BACK", "unclear", "BACK"),
+        List.of("db", "back", "back", "back", "back", "back", "back", "unclear", "back"),
         column(search, 0).subList(0, 9));
     assertEquals(Status.UNDECIDED, search.status());
     assertTrue(search.jobs.stream().skip(3).noneMatch(each -> each.job().isSupervised()));
@@ -243,7 +242,7 @@ class TableTest {
   void one_bad_run_is_reported_but_does_not_end_the_power_losses() {
     SimulatedSearch search = exitingInRuns(1).call(HOURS);
 
-    assertEquals("BACK", column(search, 0).get(7));
+    assertEquals("back", column(search, 0).get(7));
     assertTrue(
         search.verdict().startsWith("UNDECIDED The system failed in one run"), search.verdict());
   }
@@ -253,7 +252,7 @@ class TableTest {
     SimulatedSearch search = exitingInRuns(1, 3).call(1);
     assertEquals("unclear", column(search, 0).get(7));
 
-    assertEquals("BACK", column(search.call(HOURS), 0).get(7));
+    assertEquals("back", column(search.call(HOURS), 0).get(7));
   }
 
   @Test
@@ -267,7 +266,7 @@ class TableTest {
                 it.accuses() ? it.with(it.outcome().remarking(Remark.Why.BLOCKED.about(""))) : it)
             .call(Stories.HOURS);
 
-    assertEquals(List.of("db", "tests block", "BACK"), Stories.column(search, 0));
+    assertEquals(List.of("db", "tests block", "back"), Stories.column(search, 0));
     assertTrue(
         search.verdict().startsWith("UNDECIDED The tests block themselves"), search.verdict());
   }

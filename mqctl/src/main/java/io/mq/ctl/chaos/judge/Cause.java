@@ -1,18 +1,18 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.os.point.StableText;
-import java.util.Collection;
+import io.mq.ctl.support.finding.FindingKey;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One thing that was wrong in a run. Whether two runs have failed alike is decided here.
+ * One thing that was wrong in a run. {@link #isLike} alone decides whether two are the same. Its
+ * callers differ only in how much they leave out before: the numbers, or all words.
  *
  * <p>A cause is saved and accepted as its {@link #line}: a label and the system's own words,
  * without times, limits or the advice of mqctl. Teams keep these lines in their repositories, so a
@@ -126,7 +126,7 @@ public sealed interface Cause {
   }
 
   /** Returns its line without what differs between two sightings of one failure, but its values. */
-  default String identity() {
+  private String identity() {
     return switch (this) {
       // A test that says the same may be a doubt in one trial, and keep failing in another.
       case Failed it when it.label != Label.HANGS && it.text().startsWith(":") -> it.text();
@@ -146,13 +146,31 @@ public sealed interface Cause {
     };
   }
 
-  /** Returns true if two runs have a cause in common, whatever numbers it has had in each. */
-  static boolean overlap(List<Cause> some, List<Cause> others) {
-    Set<String> shapes = shapes(some).collect(Collectors.toSet());
-    return shapes(others).anyMatch(shapes::contains);
+  /** Returns the same failure, whatever numbers it has had. */
+  default Cause withoutNumbers() {
+    String identity = identity();
+    return new Named(StableText.of(identity, identity.length()));
   }
 
-  private static Stream<String> shapes(Collection<Cause> causes) {
-    return causes.stream().map(Cause::identity).map(it -> StableText.of(it, it.length()));
+  /** Returns true if another cause is this one again. A # in this one stands for any number. */
+  default boolean isLike(Cause other) {
+    String own = identity();
+    return own.equals(other.identity()) || FindingKey.matches(own, other.identity());
+  }
+
+  /** Returns true if two runs have a cause in common. */
+  static boolean overlap(List<Cause> some, List<Cause> others) {
+    return others.stream().anyMatch(other -> some.stream().anyMatch(it -> it.isLike(other)));
+  }
+
+  /** Returns true if an accepted entry for some causes would also name each of the others. */
+  static boolean cover(List<Cause> some, List<Cause> others) {
+    // The entry has a wildcard for each value that was seen to vary.
+    List<Cause> entry = FindingKey.failures(List.of(key(some))).stream().map(Cause::parse).toList();
+    return key(others).failures().stream().allMatch(it -> overlap(entry, List.of(parse(it))));
+  }
+
+  private static FindingKey key(List<Cause> causes) {
+    return new FindingKey("anywhere", causes.stream().map(Cause::line).toList());
   }
 }

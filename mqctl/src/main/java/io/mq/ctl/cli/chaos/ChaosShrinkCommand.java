@@ -174,21 +174,17 @@ final class ChaosShrinkCommand extends BaseCommand implements Destructive {
   /** Returns a test of whether another run has the violation of a saved one, if that has any. */
   private static Optional<Predicate<RunVerdict>> failingAlike(RunFolder folder) throws IOException {
     if (Files.exists(folder.evidence())) {
-      List<String> broken = broken(RunResult.judge(folder).verdict());
+      // The numbers in the name of a test count, since test_pay[2] is another case.
+      List<Cause> broken = Causes.broken(RunResult.judge(folder).verdict());
       return broken.isEmpty()
           ? Optional.empty()
-          : Optional.of(other -> !Collections.disjoint(broken, broken(other)));
+          : Optional.of(other -> Cause.overlap(broken, Causes.broken(other)));
     }
     // Releases up to 0.6 saved no evidence, so only the kinds of their violations are known.
     List<String> kinds = folder.readVerdict().texts("kinds");
     return kinds.isEmpty()
         ? Optional.empty()
         : Optional.of(other -> !Collections.disjoint(kinds, other.kinds()));
-  }
-
-  /** The numbers in the name of a test count, since {@code test_pay[2]} is another case. */
-  private static List<String> broken(RunVerdict verdict) {
-    return Causes.broken(verdict).stream().map(Cause::identity).toList();
   }
 
   private static boolean fails(RunResult result, Predicate<RunVerdict> isAlike)

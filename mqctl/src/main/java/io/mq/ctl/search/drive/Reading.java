@@ -2,7 +2,6 @@ package io.mq.ctl.search.drive;
 
 import io.mq.ctl.chaos.drive.nemesis.Healing;
 import io.mq.ctl.chaos.drive.run.RunResult;
-import io.mq.ctl.chaos.drive.run.RunSpec;
 import io.mq.ctl.chaos.events.Course;
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Cued.FaultBegun;
@@ -10,7 +9,6 @@ import io.mq.ctl.chaos.events.Cued.FaultMissed;
 import io.mq.ctl.chaos.events.Cued.PointReached;
 import io.mq.ctl.chaos.events.DiskEvents;
 import io.mq.ctl.chaos.events.Evidence;
-import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.Recovery;
@@ -25,7 +23,6 @@ import io.mq.ctl.chaos.judge.Rules;
 import io.mq.ctl.chaos.judge.RunVerdict;
 import io.mq.ctl.chaos.judge.ServiceErrors;
 import io.mq.ctl.chaos.judge.Symptom;
-import io.mq.ctl.chaos.words.FaultText;
 import io.mq.ctl.chaos.words.InvalidAnswers;
 import io.mq.ctl.chaos.words.RaftText;
 import io.mq.ctl.chaos.words.VerdictText;
@@ -37,13 +34,13 @@ import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Quote;
+import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.support.finding.Status;
-import io.mq.shared.check.Sentence;
 import io.mq.shared.check.Verdict;
 import io.mq.shared.history.Operation;
-import io.mq.shared.json.JsonObject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,15 +53,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reports a judged run to the loop. Its verdict, its symptom and its words are those of the trial.
+ * Reports a judged run to the loop, as values. Its verdict and its symptom are those of the trial.
  */
 public final class Reading {
+
+  /** Words a run after all its values are known. */
+  public interface Quoter {
+    Quote quote(RunResult run, Task.Script script, Result values) throws IOException;
+  }
 
   private static final int MAX_UNDER_WAY = 8;
 
   private final RunResult result;
   private final RunVerdict verdict;
-  private final VerdictText words;
+  private final Optional<Symptom> symptom;
+  private final Task.Script script;
+  private final Quoter quoter;
   private final Facts facts;
   private final Layout layout;
   private final List<Move> moves;
@@ -82,8 +86,12 @@ public final class Reading {
    * @param lostMillis in which mqctl did not get a processor
    */
   public Reading(
-      RunResult result, Layout layout, Task.Script script, Optional<Pace> pace, long lostMillis)
-      throws IOException {
+      RunResult result,
+      Layout layout,
+      Task.Script script,
+      Optional<Pace> pace,
+      long lostMillis,
+      Quoter quoter) {
 
     RunVerdict judged = result.verdict().without(Rules.MISSED_FAULT, Rules.UNEXPLAINED_FAILURE);
     // A search begins with a run without faults, which proves that a single outage is needed.
@@ -94,7 +102,9 @@ public final class Reading {
             && judged.occasion() instanceof Occasion.Preceded;
     this.verdict = isOneOutage ? judged.needing(earlier) : judged;
     this.result = result.with(verdict);
-    this.words = new VerdictText(verdict);
+    this.symptom = new VerdictText(verdict).symptom();
+    this.script = script;
+    this.quoter = quoter;
     this.facts = verdict.facts();
     this.layout = layout;
     this.moves = script.moves();
@@ -102,11 +112,11 @@ public final class Reading {
     this.lostMillis = lostMillis;
     this.tests = facts.operations().stream().filter(TestsWorkload.TEST::is).toList();
 
-    this.faults = faults(script);
+    this.faults = faults();
     this.outcome = moves.isEmpty() ? withoutFaults() : afterFaults();
   }
 
-  public Outcome outcome() {
+  Outcome outcome() {
     return outcome;
   }
 
@@ -130,39 +140,44 @@ public final class Reading {
             .filter(_ -> tests.isEmpty())
             .map(healed -> healed.time() + healed.recovery().millis() * 1_000_000)
             .orElse(endNanos);
-    return new Result(
-        outcome,
-        isWell(),
-        Healing.isStarved(lostMillis, millis(endNanos)),
-        millis(endNanos),
-        faults,
-        new Result.Tests(
-            usualMillis(),
-            afterSetup()
-                .mapToLong(test -> millis(test.endNanos() - test.callNanos()))
-                .max()
-                .orElse(0),
-            (int) afterSetup().count(),
-            evidence.all(Course.FailedCase.class).stream()
-                .collect(
-                    Collectors.toMap(Course.FailedCase::name, Course.FailedCase::runs, Math::max)),
-            evidence.all(SeenFailure.class),
-            keepFailing,
-            evidence.last(Course.SharedReports.class).isPresent(),
-            evidence.last(Course.FailedRuns.class).orElse(Course.FailedRuns.NONE),
-            evidence.last(Course.Asked.class).orElse(Course.Asked.NONE)),
-        new Result.Sights(
-            evidence.all(PointReached.class),
-            evidence.last(Cued.PointsCutOff.class).isPresent(),
-            starts(),
-            readyNanos(),
-            loadEndNanos,
-            facts.timeline().leaders().stream().filter(it -> it.toNanos() == Long.MAX_VALUE).count()
-                == 1,
-            ended,
-            empty,
-            Reach.of(evidence, layout)),
-        new SideEvidence(result.folder(), facts, moves).read(outcome.symptom().isPresent()));
+    Result values =
+        new Result(
+            outcome,
+            isWell(),
+            Healing.isStarved(lostMillis, millis(endNanos)),
+            millis(endNanos),
+            faults,
+            new Result.Tests(
+                usualMillis(),
+                afterSetup()
+                    .mapToLong(test -> millis(test.endNanos() - test.callNanos()))
+                    .max()
+                    .orElse(0),
+                (int) afterSetup().count(),
+                evidence.all(Course.FailedCase.class).stream()
+                    .collect(
+                        Collectors.toMap(
+                            Course.FailedCase::name, Course.FailedCase::runs, Math::max)),
+                evidence.all(SeenFailure.class),
+                keepFailing,
+                evidence.last(Course.SharedReports.class).isPresent(),
+                evidence.last(Course.FailedRuns.class).orElse(Course.FailedRuns.NONE),
+                evidence.last(Course.Asked.class).orElse(Course.Asked.NONE)),
+            new Result.Sights(
+                evidence.all(PointReached.class),
+                evidence.last(Cued.PointsCutOff.class).isPresent(),
+                starts(),
+                readyNanos(),
+                loadEndNanos,
+                facts.timeline().leaders().stream()
+                        .filter(it -> it.toNanos() == Long.MAX_VALUE)
+                        .count()
+                    == 1,
+                ended,
+                empty,
+                Reach.of(evidence, layout)),
+            new SideEvidence(result.folder(), facts, moves).read(outcome.symptom().isPresent()));
+    return values.with(outcome.quoting(quoter.quote(result, script, values)));
   }
 
   /** A server may talk long before it serves, if only to say that it is starting. */
@@ -194,7 +209,7 @@ public final class Reading {
   }
 
   /** A move that strikes several times has begun with the first of them. */
-  private Result.Faults faults(Task.Script script) {
+  private Result.Faults faults() {
     List<FaultBegun> all = facts.evidence().all(FaultBegun.class);
     Map<Integer, FaultBegun> begun = new LinkedHashMap<>();
     for (FaultBegun it : all) {
@@ -254,53 +269,35 @@ public final class Reading {
   /**
    * The rules doubt a run without faults, so only its history counts. A template's proves nothing.
    */
-  private Outcome withoutFaults() throws IOException {
-    if (words.symptom().isPresent()) {
-      Symptom symptom = words.symptom().get();
-      boolean wearsOut =
-          symptom.node().isEmpty() && !symptom.kind().isWrongResult() && !tests.isEmpty();
-      return failed(
-          words.reason()
-              + (wearsOut ? " The tests must pass again and again on the same cluster." : ""));
+  private Outcome withoutFaults() {
+    if (symptom.isPresent()) {
+      return failed();
     }
-
-    Optional<String> doubt =
-        facts.history().report().verdict() instanceof Verdict.Undecided(Sentence why)
-                && layout.load() != Layout.Load.TEMPLATE
-            ? Optional.of(words.wording().of(why))
-            : Optional.empty();
-    return isWell() && doubt.isEmpty()
-        ? outcome(Outcome.Kind.BACK, "passed", "It has passed without faults.", 0)
-        : unclear("The search cannot begin: " + (isWell() ? doubt.orElseThrow() : words.reason()));
+    boolean isInDoubt =
+        facts.history().report().verdict() instanceof Verdict.Undecided
+            && layout.load() != Layout.Load.TEMPLATE;
+    return isWell() && !isInDoubt ? outcome(Outcome.Kind.BACK, 0) : unclear();
   }
 
-  private Outcome afterFaults() throws IOException {
-    if (words.symptom().isPresent()) {
-      return failed(words.reason());
+  private Outcome afterFaults() {
+    if (symptom.isPresent()) {
+      return failed();
     }
     if (verdict.status() == Status.OK) {
-      return back();
+      return outcome(Outcome.Kind.BACK, backMillis());
     }
     if (hasLostFiles()) {
-      return outcome(Outcome.Kind.IDLE, "no volume", sentence(words.reason()), 0);
+      return idle(Why.NO_VOLUME);
     }
-    if (isWell()
-        && !faults.begun().isEmpty()
-        && !faults.haveActed()
-        && moves.getLast().outage().status().isPresent()) {
-      return outcome(
-          Outcome.Kind.IDLE,
-          "does not apply",
-          names(faults.begun().getLast()) + " got no request in plain HTTP/1 meanwhile.",
-          0);
+    if (!isWell() || faults.begun().isEmpty()) {
+      return unclear();
     }
-    if (isWell()
-        && !faults.begun().isEmpty()
-        && facts.faults().stream().allMatch(Reading::metNoTraffic)) {
-      String reason = "No packet of " + names(faults.begun().getLast()) + " met the fault.";
-      return outcome(Outcome.Kind.IDLE, "no traffic", reason, 0);
+    if (!faults.haveActed() && moves.getLast().outage().status().isPresent()) {
+      return idle(Why.NO_REQUEST);
     }
-    return unclear(words.reason());
+    return facts.faults().stream().allMatch(Reading::metNoTraffic)
+        ? idle(Why.NO_TRAFFIC)
+        : unclear();
   }
 
   /** Returns true if the rules have voided a violation, because a new container began empty. */
@@ -309,56 +306,22 @@ public final class Reading {
         && verdict.worst().orElse(null) instanceof Doubt.Distorted;
   }
 
-  private Outcome failed(String reason) throws IOException {
-    return outcome(Outcome.Kind.FAILED, words.symptom().orElseThrow().label(), reason, 0)
-        .signed(lines());
+  private Outcome idle(Why why) {
+    return outcome(Outcome.Kind.IDLE, 0).remarking(why.about(""));
   }
 
-  private Outcome unclear(String reason) throws IOException {
+  private Outcome failed() {
+    return outcome(Outcome.Kind.FAILED, 0).signed(lines());
+  }
+
+  private Outcome unclear() {
     List<String> signature = new ArrayList<>(lines());
     signature.add("unclear: " + verdict.code());
-    return outcome(Outcome.Kind.DOUBT, "unclear", sentence(reason), 0).signed(signature);
+    return outcome(Outcome.Kind.DOUBT, 0).signed(signature);
   }
 
   private List<String> lines() {
     return Causes.of(verdict, new EntryNames(layout)).stream().map(Cause::line).toList();
-  }
-
-  private Outcome back() throws IOException {
-    long millis = backMillis();
-    String time = Math.max(1, Math.ceilDiv(millis, 1_000)) + " s";
-
-    Occasion occasion = Occasion.until(facts, Long.MAX_VALUE);
-    String opening =
-        occasion instanceof Occasion.Plain
-            ? "No fault had an effect, and "
-            : new FaultText(words.wording()).opening(occasion);
-    String restarts =
-        facts.evidence().all(Exit.class).stream()
-            .filter(Exit::isRestarted)
-            .map(exit ->
-                " "
-                    + layout.service(exit.node()).name()
-                    + " exited and was started again by its restart policy.")
-            .distinct()
-            .collect(Collectors.joining());
-    return outcome(
-        Outcome.Kind.BACK,
-        "back in " + time + (failures() == 0 ? "" : " (" + failures() + ")"),
-        opening + "the system was back in " + time + "." + restarts + warnings(),
-        millis);
-  }
-
-  /** Returns what was wrong without being a violation, in sentences that each follow a blank. */
-  private String warnings() {
-    return Stream.of(RaftText.advice(facts), InvalidAnswers.describe(facts))
-        .flatMap(Optional::stream)
-        .map(it -> " But " + words.wording().of(it) + ".")
-        .collect(Collectors.joining());
-  }
-
-  private String names(FaultBegun fault) {
-    return String.join(" and ", layout.names(victims(fault)));
   }
 
   /**
@@ -421,49 +384,24 @@ public final class Reading {
         : afterSetup().filter(test -> !TestEnd.PASSED.has(test)).count();
   }
 
-  private Outcome outcome(Outcome.Kind kind, String text, String reason, long backMillis)
-      throws IOException {
-    List<String> victims = faults.begun().stream().flatMap(it -> victims(it).stream()).toList();
-    // A trial that came back has a story if a test failed in a way that may still be a bug.
-    boolean isGood =
-        (kind == Outcome.Kind.BACK && result.story().isEmpty()) || kind == Outcome.Kind.IDLE;
-    JsonObject commands = new JsonObject(result.arguments());
+  private Outcome outcome(Outcome.Kind kind, long backMillis) {
     Outcome.Run run =
         new Outcome.Run(
             result.folder().path().getFileName().toString(),
-            commands.text("command"),
-            isGood ? List.of() : details(commands, false),
-            victims,
+            faults.begun().stream().flatMap(it -> victims(it).stream()).toList(),
             leads(),
             Optional.empty(),
             new Outcome.Notes(
-                isGood ? List.of() : details(commands, true),
-                !warnings().isEmpty(),
+                RaftText.advice(facts).isPresent() || InvalidAnswers.describe(facts).isPresent(),
                 new ServiceErrors(facts).lasting(),
                 facts.evidence().all(Cued.Stormed.class),
                 verdict.occasion() == Occasion.Plain.NO_FAULT));
-    return new Outcome(kind, words.symptom(), text, reason, run, failures(), backMillis);
-  }
-
-  private List<String> details(JsonObject commands, boolean isBrief) throws IOException {
-    List<String> lines = new ArrayList<>(isBrief ? result.told() : result.toldInFull());
-    if (!RunSpec.unneeded(commands).isEmpty()) {
-      lines.add(
-          "variables that were set, and may matter: "
-              + String.join(", ", RunSpec.unneeded(commands)));
-    }
-    if (!isBrief && commands.has("data_command")) {
-      lines.add("start on its data: " + commands.text("data_command"));
-    }
-    if (!isBrief && commands.has("data_problem")) {
-      lines.add(commands.text("data_problem"));
-    }
-    return lines;
+    return new Outcome(kind, symptom, run, failures(), backMillis);
   }
 
   private List<Outcome.Lead> leads() {
     List<Outcome.Lead> leads = new ArrayList<>();
-    if (!faults.begun().isEmpty() && (words.symptom().isPresent() || failures() > 0)) {
+    if (!faults.begun().isEmpty() && (symptom.isPresent() || failures() > 0)) {
       FaultBegun last = faults.begun().getLast();
       for (String node : victims(last)) {
         Stream.concat(last.near().orElse(List.of()).stream(), underWay(last, node))
@@ -489,10 +427,6 @@ public final class Reading {
         .sorted(Comparator.comparingLong(PointReached::time))
         .map(it -> it.point().name())
         .limit(MAX_UNDER_WAY);
-  }
-
-  private static String sentence(String text) {
-    return text.endsWith(".") ? text : text + ".";
   }
 
   private static long millis(long nanos) {

@@ -76,6 +76,7 @@ public final class Trials {
   private final Options options;
   private final Path folder;
   private final Consumer<String> details;
+  private final Reading.Quoter quoter;
 
   public Trials(
       ChaosLauncher launcher,
@@ -83,7 +84,9 @@ public final class Trials {
       Grid grid,
       Options options,
       Path folder,
-      Consumer<String> details) {
+      Consumer<String> details,
+      Reading.Quoter quoter) {
+    this.quoter = quoter;
     this.options = options;
     this.launcher = launcher;
     this.choices = choices;
@@ -244,7 +247,7 @@ public final class Trials {
     if (!FaultTrail.of(result.verdict()).isEmpty() && script.keepsData()) {
       keptData.incrementAndGet();
     }
-    Reading reading = new Reading(result, grid.layout(), script, habits.pace(), lostMillis);
+    Reading reading = new Reading(result, grid.layout(), script, habits.pace(), lostMillis, quoter);
     seen.accept(reading);
     if (isStopped) {
       throw new InterruptedException();

@@ -36,7 +36,7 @@ public final class Baseline {
   private static final long RETRY_LIMIT_MILLIS = 10_000;
 
   /**
-   * The saved form.
+   * What it knows between two calls.
    *
    * @param pace empty until the load has passed
    * @param nextMillis the length of the next such run; 0 if none is left
@@ -48,7 +48,7 @@ public final class Baseline {
    * @param obstacle the run that has failed, and so has ended the search
    * @param badRun a run that has failed under supervisors, although the next one passed
    */
-  public record Saved(
+  public record Conclusions(
       Optional<Pace> pace,
       long nextMillis,
       boolean hasRoles,
@@ -61,8 +61,8 @@ public final class Baseline {
       Optional<Outcome> badRun) {
 
     /** Returns one that knows nothing of the nodes, the tests and the supervisors. */
-    public static Saved of(Optional<Pace> pace, long nextMillis, Optional<Outcome> obstacle) {
-      return new Saved(
+    public static Conclusions of(Optional<Pace> pace, long nextMillis, Optional<Outcome> obstacle) {
+      return new Conclusions(
           pace,
           nextMillis,
           false,
@@ -96,23 +96,23 @@ public final class Baseline {
   /** One bad run may be chance, so each call gives supervisors that have failed another try. */
   private boolean mayRetrySupervisors = true;
 
-  Baseline(Saved saved, Layout layout, Options options) {
+  Baseline(Conclusions earlier, Layout layout, Options options) {
     this.layout = layout;
     this.options = options;
-    pace = saved.pace();
-    nextMillis = saved.nextMillis();
-    hasRoles = saved.hasRoles();
-    ended = new TreeSet<>(saved.ended());
-    empty = new TreeSet<>(saved.empty());
-    topology = saved.topology();
-    passesOnce = saved.passesOnce();
-    supervisorProblem = saved.supervisorProblem();
-    obstacle = saved.obstacle();
-    badRun = saved.badRun();
+    pace = earlier.pace();
+    nextMillis = earlier.nextMillis();
+    hasRoles = earlier.hasRoles();
+    ended = new TreeSet<>(earlier.ended());
+    empty = new TreeSet<>(earlier.empty());
+    topology = earlier.topology();
+    passesOnce = earlier.passesOnce();
+    supervisorProblem = earlier.supervisorProblem();
+    obstacle = earlier.obstacle();
+    badRun = earlier.badRun();
   }
 
-  public Saved saved() {
-    return new Saved(
+  public Conclusions conclusions() {
+    return new Conclusions(
         pace,
         nextMillis,
         hasRoles,
@@ -218,7 +218,7 @@ public final class Baseline {
     }
     topology = topology.plus(result.sights().topology());
     empty.retainAll(result.sights().empty());
-    supervisedFailure.ifPresent(failure -> supervisorProblem = failure.reason());
+    supervisedFailure.ifPresent(failure -> supervisorProblem = failure.quote().headline());
     badRun = badRun.or(() -> supervisedFailure);
     supervisedFailure = Optional.empty();
     // A user who has named a point that comes again and again need not wait for rarer ones.
@@ -256,7 +256,7 @@ public final class Baseline {
   void failed(Outcome outcome, boolean wasSupervised) {
     boolean isWorse = outcome.shows(Symptom.Kind::isWrongResult);
     if (wasSupervised && !isWorse && retriesSupervisors()) {
-      giveUpSupervisors(outcome.reason());
+      giveUpSupervisors(outcome.quote().headline());
     } else if (wasSupervised && !isWorse) {
       supervisedFailure = Optional.of(outcome);
     } else {

@@ -3,8 +3,10 @@ package io.mq.ctl.search.judge;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Recipe;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
@@ -37,18 +39,18 @@ public final class Findings {
   /** These follow from the findings, and are kept because each choice of a trial asks for them. */
   private final Map<Integer, Suspicion.Need> needs = new HashMap<>();
 
-  private final Set<String> suspects = new HashSet<>();
-  private final Set<String> blamed = new HashSet<>();
+  private final Set<AttemptId> suspects = new HashSet<>();
+  private final Set<AttemptId> blamed = new HashSet<>();
 
   /** By the ids of the accepted findings, the attempt that an entry names. */
   private final Map<Integer, Attempt> accepted = new HashMap<>();
 
-  private BiPredicate<Site, Outcome> accepts = (_, _) -> false;
+  private BiPredicate<Place, Outcome> accepts = (_, _) -> false;
 
-  public Findings(List<Suspicion> saved, Options options, Ledger ledger) {
+  public Findings(List<Suspicion> earlier, Options options, Ledger ledger) {
     this.options = options;
     this.ledger = ledger;
-    saved.forEach(finding -> all.put(finding.id(), finding));
+    earlier.forEach(finding -> all.put(finding.id(), finding));
     index();
   }
 
@@ -57,7 +59,7 @@ public final class Findings {
   }
 
   /** Says which failures the team has accepted. */
-  public void accept(BiPredicate<Site, Outcome> test) {
+  public void accept(BiPredicate<Place, Outcome> test) {
     accepts = test;
     accepted.clear();
     all().forEach(this::triage);
@@ -67,15 +69,15 @@ public final class Findings {
           tally
               .outcome()
               .filter(outcome ->
-                  test.test(Site.of(tally), outcome)
+                  test.test(tally.attempt().place(), outcome)
                       || open().stream().anyMatch(it -> it.isProven() && it.isLike(outcome)))
               .isEmpty());
     }
     index();
   }
 
-  public boolean accepts(Site site, Outcome outcome) {
-    return accepts.test(site, outcome);
+  public boolean accepts(Place place, Outcome outcome) {
+    return accepts.test(place, outcome);
   }
 
   /** Returns those that are not accepted. */
@@ -88,13 +90,8 @@ public final class Findings {
   }
 
   /** Returns the place that an entry for a finding names. */
-  public Site site(Suspicion finding) {
-    return site(accepted.getOrDefault(finding.id(), finding.subject()));
-  }
-
-  /** Shortening may drop the move that an attempt is named after, but its tally keeps the name. */
-  private Site site(Attempt attempt) {
-    return ledger.tally(attempt.key()).map(Site::of).orElseGet(() -> Site.of(attempt));
+  public Place place(Suspicion finding) {
+    return accepted.getOrDefault(finding.id(), finding.subject()).key().place();
   }
 
   private void triage(Suspicion finding) {
@@ -110,7 +107,7 @@ public final class Findings {
   private Optional<Attempt> acceptedStep(Recipe recipe, Outcome outcome) {
     return recipe.steps().reversed().stream()
         .filter(step -> !step.isCell() || step.equals(recipe.steps().getLast()))
-        .filter(step -> accepts.test(site(step), outcome))
+        .filter(step -> accepts.test(step.key().place(), outcome))
         .findFirst();
   }
 
@@ -146,16 +143,16 @@ public final class Findings {
   }
 
   /** Returns true while an attempt is part of a finding that needs more runs. */
-  public boolean suspects(String key) {
+  public boolean suspects(AttemptId key) {
     return suspects.contains(key);
   }
 
   /** Returns true if an attempt has a finding to itself, and so needs no other run. */
-  public boolean blames(String key) {
+  public boolean blames(AttemptId key) {
     return blamed.contains(key);
   }
 
-  boolean convicts(String key) {
+  boolean convicts(AttemptId key) {
     return all.values().stream().anyMatch(it -> it.isProven() && it.subject().key().equals(key));
   }
 
@@ -163,15 +160,16 @@ public final class Findings {
     return open().stream().anyMatch(Suspicion::isProven);
   }
 
-  /** Adds and returns a finding. It is a violation at once if no cause could excuse its result. */
-  Suspicion add(
-      int id, Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
+  /** Adds a finding. It is a violation at once if no cause could excuse its result. */
+  void add(int id, Outcome outcome, boolean mayBeChance, Recipe recipe, Suspicion.Sighting first) {
     // An assertion may be about a file that two runs of the tests have shared.
     boolean isWrong =
         outcome.shows(kind ->
             kind == Symptom.Kind.WRONG_RESULT || (kind.isWrongResult() && first.wasAlone()));
     Proof proof = isWrong ? Proof.NONE.proven() : Proof.NONE;
-    Suspicion finding = new Suspicion(id, outcome, mayBeChance, recipe, first, proof, 0, List.of());
+    Try trial = new Try(Try.Purpose.TRIAL, Optional.of(outcome), true);
+    Suspicion finding =
+        new Suspicion(id, outcome, mayBeChance, recipe, first, proof, 0, List.of(), List.of(trial));
     // Each accepted one closes an attempt, so those are bounded too.
     if (all.size() - accepted.size() < MAX_FINDINGS
         || (isWrong && !hasViolation())
@@ -180,7 +178,11 @@ public final class Findings {
     } else {
       recipe.steps().forEach(step -> ledger.record(step, State.FAILED, outcome, true, 0));
     }
-    return finding;
+  }
+
+  /** Adds a run to the tries of a finding, unless that has been dropped or joined to another. */
+  void note(int id, Try run) {
+    all.computeIfPresent(id, (_, finding) -> finding.noting(run));
   }
 
   /** Counts a run for a finding on a new cluster, and returns true if it has shown the finding. */

@@ -2,18 +2,20 @@ package io.mq.ctl.search.judge;
 
 import io.mq.ctl.chaos.events.SeenFailure;
 import io.mq.ctl.chaos.faults.OutagePart.Lasts;
+import io.mq.ctl.chaos.judge.Cause;
 import io.mq.ctl.chaos.judge.Cause.Label;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Recipe;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -24,7 +26,7 @@ public record Judge(Knowledge known, Intent intent) {
   /** What it must know of the plan. */
   public interface Intent {
     /** Returns the attempt with a key, if the user wants it tried. */
-    Optional<Attempt> attempt(String key);
+    Optional<Attempt> attempt(AttemptId key);
 
     /** Returns the test cases that are not believed during some attempts; empty if none is. */
     Optional<List<String>> fragile(List<Attempt> attempts);
@@ -49,23 +51,10 @@ public record Judge(Knowledge known, Intent intent) {
     noteFailures(job.task(), result, wasAlone && hasPassed);
     switch (job.task()) {
       case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
-      case Task.Try task -> {
-        Optional<Suspicion> finding = tried(number, task, round, past, wasAlone);
-        known.journal.tried(result, finding);
-      }
+      case Task.Try task -> tried(number, task, round, past, wasAlone);
       case Task.Repeat task -> {
         countSurvivors(round);
-        Optional<Suspicion> finding = known.findings.get(task.finding());
-        boolean isShorter =
-            finding
-                .filter(it -> task.recipe().moves().size() < it.recipe().moves().size())
-                .isPresent();
-        boolean shows = finding.isPresent() && repeated(finding.get(), task, result);
-        known.journal.repeated(
-            result,
-            isShorter ? Journal.Purpose.SHORTENING : Journal.Purpose.REPEAT,
-            task.finding(),
-            shows);
+        known.findings.get(task.finding()).ifPresent(it -> takeRepeat(it, task, result));
       }
       case Task.Watch task ->
           known.findings.get(task.finding()).ifPresent(it -> watched(it, task, result));
@@ -115,7 +104,7 @@ public record Judge(Knowledge known, Intent intent) {
         known.findings.of(attempts.getLast()).map(it -> it.outcome().signature()).orElse(List.of());
     known.oddities.tried(
         attempts.getLast(),
-        known.layout.place(attempts.getLast()),
+        known.layout.name(attempts.getLast()),
         result,
         it ->
             isOpen
@@ -148,7 +137,7 @@ public record Judge(Knowledge known, Intent intent) {
   }
 
   /** Gives a point new tries, because it has turned out that they waited in the wrong way. */
-  public void forgetMisses(String point) {
+  public void forgetMisses(PointId point) {
     known.ledger.forgetMisses(point);
   }
 
@@ -172,6 +161,15 @@ public record Judge(Knowledge known, Intent intent) {
     }
   }
 
+  private void takeRepeat(Suspicion finding, Task.Repeat task, Result result) {
+    boolean isShorter = task.recipe().moves().size() < finding.recipe().moves().size();
+    boolean isEvidence = repeated(finding, task, result);
+    Optional<Outcome> failure = result.accuses() ? Optional.of(result.outcome()) : Optional.empty();
+    known.findings.note(
+        finding.id(),
+        new Try(isShorter ? Try.Purpose.SHORTENING : Try.Purpose.REPEAT, failure, isEvidence));
+  }
+
   /** Returns true if the run has shown the finding. */
   private boolean repeated(Suspicion finding, Task.Repeat task, Result result) {
     long limitMillis = finding.first().limitMillis();
@@ -189,7 +187,7 @@ public record Judge(Knowledge known, Intent intent) {
     } else if (result.outcome().kind() == Outcome.Kind.BLOCKED
         && finding.proof().repeats() == 0
         && !finding.isProven()
-        && !Collections.disjoint(result.outcome().signature(), finding.outcome().signature())) {
+        && Cause.overlap(finding.outcome().causes(), result.outcome().causes())) {
       known.findings.dismiss(finding::equals);
     } else {
       WrongAnswers wrong = new WrongAnswers(known, task.attempts(), result);
@@ -213,8 +211,7 @@ public record Judge(Knowledge known, Intent intent) {
     }
   }
 
-  /** Returns the finding that the trial begins, if it has one. */
-  private Optional<Suspicion> tried(
+  private void tried(
       int number, Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     if (task.attempts().getFirst().isCell()
@@ -238,17 +235,16 @@ public record Judge(Knowledge known, Intent intent) {
       count(round, false);
     } else if (!suspects(task, result).isEmpty()) {
       count(round, true);
-      return Optional.of(suspectAnswers(number, round, suspects(task, result), wasAlone));
+      suspectAnswers(number, round, suspects(task, result), wasAlone);
     } else if (hasCause && (accusesWhatWasAsked(task, result) || brokeBeforeItsFault(result))) {
       count(round, false);
-      return Optional.of(suspect(number, task, round, past, wasAlone));
+      suspect(number, task, round, past, wasAlone);
     } else {
       count(round, round.attempts().size() == 1 && (wasAlone || !result.isStarved()));
       if (round.state(0) == State.MISSED) {
         intent.missedToo(round).forEach(known.ledger::missedBeside);
       }
     }
-    return Optional.empty();
   }
 
   /**
@@ -332,7 +328,7 @@ public record Judge(Knowledge known, Intent intent) {
     }
   }
 
-  private Suspicion suspect(
+  private void suspect(
       int number, Task.Try task, Round round, List<Job.Step> past, boolean wasAlone) {
     Result result = round.result();
     List<Attempt> begun = round.begun();
@@ -346,7 +342,7 @@ public record Judge(Knowledge known, Intent intent) {
     Recipe own = new Recipe(begun, task.script().lingerMillis(), task.script().fragile());
     Outcome outcome = result.outcome();
     if (begun.isEmpty() && !result.accuses()) {
-      outcome = outcome.remarking(Why.BROKE_LATER.about(known.layout.place(all.getLast())));
+      outcome = outcome.remarking(Why.BROKE_LATER.about(known.layout.name(all.getLast())));
     }
     Suspicion.Sighting sighting =
         new Suspicion.Sighting(
@@ -358,15 +354,13 @@ public record Judge(Knowledge known, Intent intent) {
                 .sorted()
                 .toList(),
             counted(own, result));
-    Suspicion finding =
-        known.findings.add(
-            number, outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
+    known.findings.add(
+        number, outcome, result.mayBeChance(), begun.isEmpty() ? history : own, sighting);
     dismissFlakes();
-    return finding;
   }
 
   /** The repeats believe the cases that have failed, and so end at the first wrong answer. */
-  private Suspicion suspectAnswers(
+  private void suspectAnswers(
       int number, Round round, List<SeenFailure> failures, boolean wasAlone) {
 
     SeenFailure first = failures.getFirst();
@@ -383,8 +377,7 @@ public record Judge(Knowledge known, Intent intent) {
         round
             .result()
             .outcome()
-            .remarking(
-                Why.WRONG_ANSWER.about(known.layout.place(round.attempts().getLast()), first))
+            .remarking(Why.WRONG_ANSWER.about(known.layout.name(round.attempts().getLast()), first))
             .suspecting(symptom)
             .signed(
                 failures.stream()
@@ -393,14 +386,14 @@ public record Judge(Knowledge known, Intent intent) {
     List<String> names = failures.stream().flatMap(it -> it.names().stream()).distinct().toList();
     List<String> others =
         Stream.concat(
-                known.trust.saved().flaky().stream(),
+                known.trust.conclusions().flaky().stream(),
                 round.result().tests().failedCases().keySet().stream())
             .filter(it -> !names.contains(it))
             .distinct()
             .sorted()
             .toList();
     Recipe recipe = new Recipe(round.attempts(), 0, Optional.of(others));
-    return known.findings.add(
+    known.findings.add(
         number,
         outcome,
         true,

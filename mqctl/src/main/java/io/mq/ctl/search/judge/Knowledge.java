@@ -4,12 +4,14 @@ import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Service;
 import java.util.List;
 import java.util.Map;
@@ -32,47 +34,45 @@ public final class Knowledge {
   public final Trust trust;
   public final Oddities oddities;
   public final Findings findings;
-  public final Journal journal;
+
   public final Outdated outdated;
   public final boolean hasChanged;
   private long slowestMillis;
 
-  /** Its part of a saved search, under the names that the file has. */
-  public interface Saved {
-    Baseline.Saved calm();
+  /** Its part of what the earlier calls of a search have concluded. */
+  public interface Earlier {
+    Baseline.Conclusions calm();
 
     ParallelSafety.Answer company();
 
     List<Ledger.Tally> tallies();
 
-    Map<String, Integer> misses();
+    Map<PointId, Integer> misses();
 
-    Trust.Saved trust();
+    Trust.Conclusions trust();
 
-    Oddities.Saved oddities();
+    Oddities.Conclusions oddities();
 
     List<Suspicion> findings();
-
-    List<Journal.Entry> journal();
 
     long slowestMillis();
 
     Optional<Outdated> outdated();
   }
 
-  public Knowledge(Layout layout, Options options, Saved saved) {
+  public Knowledge(Layout layout, Options options, Earlier earlier) {
     this.layout = layout;
     this.options = options;
-    baseline = new Baseline(saved.calm(), layout, options);
-    safety = new ParallelSafety(saved.company(), layout);
-    ledger = new Ledger(saved.tallies(), saved.misses());
-    trust = new Trust(saved.trust());
-    oddities = new Oddities(saved.oddities());
-    journal = new Journal(saved.journal());
-    findings = new Findings(saved.findings(), options, ledger);
-    slowestMillis = saved.slowestMillis();
-    outdated = saved.outdated().orElse(Outdated.NONE);
-    hasChanged = saved.outdated().isPresent();
+    baseline = new Baseline(earlier.calm(), layout, options);
+    safety = new ParallelSafety(earlier.company(), layout);
+    ledger = new Ledger(earlier.tallies(), earlier.misses());
+    trust = new Trust(earlier.trust());
+    oddities = new Oddities(earlier.oddities());
+
+    findings = new Findings(earlier.findings(), options, ledger);
+    slowestMillis = earlier.slowestMillis();
+    outdated = earlier.outdated().orElse(Outdated.NONE);
+    hasChanged = earlier.outdated().isPresent();
   }
 
   public long slowestMillis() {
@@ -113,7 +113,7 @@ public final class Knowledge {
    * Returns true if an attempt has passed, and so speaks against an earlier failure. It does not if
    * its fault had nothing to act on, or if no storm has brought its situation about.
    */
-  public boolean hasSurvived(String key) {
+  public boolean hasSurvived(AttemptId key) {
     Predicate<Cued.Stormed> wasReached =
         own -> storms().anyMatch(it -> it.situation() == own.situation() && it.reached() > 0);
     return ledger.is(key, State.PASSED)
@@ -130,7 +130,11 @@ public final class Knowledge {
   /** Returns true if an attempt still needs a run, or may need one. */
   public boolean isOpen(Attempt attempt) {
     boolean hasLostReason =
-        findings.blames(attempt.follows()) && findings.convicts(attempt.follows());
+        attempt
+            .key()
+            .follows()
+            .filter(it -> findings.blames(it) && findings.convicts(it))
+            .isPresent();
     return !ledger.isClosed(attempt)
         && !isOutOfReach(attempt)
         && !findings.blames(attempt.key())
@@ -142,8 +146,8 @@ public final class Knowledge {
     if (attempt.point().isEmpty()) {
       return false;
     }
-    int misses = ledger.misses(attempt.point());
-    int strikes = ledger.strikes(attempt.point());
+    int misses = ledger.misses(attempt.point().get());
+    int strikes = ledger.strikes(attempt.point().get());
     if (!isOfApplication()) {
       return strikes == 0 && misses >= Ledger.MAX_RUNS;
     }
@@ -158,9 +162,12 @@ public final class Knowledge {
    * cluster has repeated may need just the later occurrence of the second pass.
    */
   public boolean isDue(Attempt attempt) {
-    String before = attempt.follows();
-    return before.isEmpty()
-        || (findings.blames(before) ? !findings.suspects(before) : ledger.is(before, State.PASSED));
+    return attempt
+        .key()
+        .follows()
+        .map(first ->
+            findings.blames(first) ? !findings.suspects(first) : ledger.is(first, State.PASSED))
+        .orElse(true);
   }
 
   void cameBackAfter(long millis) {

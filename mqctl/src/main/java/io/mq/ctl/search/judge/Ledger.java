@@ -2,7 +2,10 @@ package io.mq.ctl.search.judge;
 
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
+import io.mq.ctl.search.model.PointId;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -44,8 +47,7 @@ public final class Ledger {
    * @param spentMillis its part in the time of its runs
    */
   public record Tally(
-      String attempt,
-      String point,
+      AttemptId attempt,
       Outage outage,
       State state,
       int runs,
@@ -55,11 +57,15 @@ public final class Ledger {
 
     /** Returns true if it is the outage of a whole service, as the table has them. */
     public boolean isCell() {
-      return point.isEmpty() && !attempt.contains(" ");
+      return attempt.place() instanceof Place.Cell;
+    }
+
+    public Optional<PointId> point() {
+      return attempt.point();
     }
 
     public Tally failed() {
-      return new Tally(attempt, point, outage, State.FAILED, runs, true, outcome, spentMillis);
+      return new Tally(attempt, outage, State.FAILED, runs, true, outcome, spentMillis);
     }
 
     /** Returns true if it was given up without a result, or has failed on a busy machine. */
@@ -72,12 +78,12 @@ public final class Ledger {
     }
   }
 
-  private final Map<String, Tally> tallies = new LinkedHashMap<>();
-  private final Map<String, Integer> missesByPoint = new HashMap<>();
-  private final Map<String, Integer> strikesByPoint = new HashMap<>();
+  private final Map<AttemptId, Tally> tallies = new LinkedHashMap<>();
+  private final Map<PointId, Integer> missesByPoint = new HashMap<>();
+  private final Map<PointId, Integer> strikesByPoint = new HashMap<>();
 
-  Ledger(List<Tally> saved, Map<String, Integer> misses) {
-    for (Tally tally : saved) {
+  Ledger(List<Tally> earlier, Map<PointId, Integer> misses) {
+    for (Tally tally : earlier) {
       put(tally, Math.max(1, tally.runs()));
     }
     misses.forEach((point, count) -> missesByPoint.merge(point, count, Math::max));
@@ -86,7 +92,7 @@ public final class Ledger {
   /**
    * Returns how often each point has not come. A tally has only the latest result, and so fewer.
    */
-  public Map<String, Integer> allMisses() {
+  public Map<PointId, Integer> allMisses() {
     return new TreeMap<>(missesByPoint);
   }
 
@@ -94,7 +100,7 @@ public final class Ledger {
     return List.copyOf(tallies.values());
   }
 
-  public Optional<Tally> tally(String key) {
+  public Optional<Tally> tally(AttemptId key) {
     return Optional.ofNullable(tallies.get(key));
   }
 
@@ -111,7 +117,6 @@ public final class Ledger {
     put(
         new Tally(
             attempt.key(),
-            attempt.point(),
             old.map(Tally::outage).orElse(attempt.outage()),
             kept.map(Tally::state).orElse(state),
             runs,
@@ -136,24 +141,16 @@ public final class Ledger {
   void missedBeside(Attempt attempt) {
     tallies.putIfAbsent(
         attempt.key(),
-        new Tally(
-            attempt.key(),
-            attempt.point(),
-            attempt.outage(),
-            State.MISSED,
-            0,
-            false,
-            Optional.empty(),
-            0));
-    missesByPoint.merge(attempt.point(), 1, Integer::sum);
+        new Tally(attempt.key(), attempt.outage(), State.MISSED, 0, false, Optional.empty(), 0));
+    missesByPoint.merge(attempt.point().orElseThrow(), 1, Integer::sum);
   }
 
   private void put(Tally tally, int newRuns) {
     tallies.put(tally.attempt(), tally);
     if (tally.state() == State.MISSED) {
-      missesByPoint.merge(tally.point(), newRuns, Integer::sum);
+      tally.point().ifPresent(point -> missesByPoint.merge(point, newRuns, Integer::sum));
     } else if (tally.state().hasStruck()) {
-      strikesByPoint.merge(tally.point(), 1, Integer::sum);
+      tally.point().ifPresent(point -> strikesByPoint.merge(point, 1, Integer::sum));
     }
   }
 
@@ -162,37 +159,38 @@ public final class Ledger {
     tallies.values().removeIf(it -> it.state() == State.FAILED && test.test(it));
   }
 
-  void forgetMisses(String point) {
+  void forgetMisses(PointId point) {
     missesByPoint.remove(point);
-    tallies.values().removeIf(it -> it.point().equals(point) && it.state() == State.MISSED);
+    tallies
+        .values()
+        .removeIf(it -> it.point().equals(Optional.of(point)) && it.state() == State.MISSED);
   }
 
   /** Returns true if an attempt needs no further run, or has lost its reason. */
   boolean isClosed(Attempt attempt) {
-    Tally tally = tallies.get(attempt.key());
-    Tally before = tallies.get(attempt.follows());
-    return (tally != null && tally.isFinal())
-        || (before != null && before.isFinal() && before.state() != State.PASSED);
+    Optional<Tally> first = attempt.key().follows().flatMap(this::tally);
+    return tally(attempt.key()).filter(Tally::isFinal).isPresent()
+        || first.filter(it -> it.isFinal() && it.state() != State.PASSED).isPresent();
   }
 
-  int misses(String point) {
+  int misses(PointId point) {
     return missesByPoint.getOrDefault(point, 0);
   }
 
-  int strikes(String point) {
+  int strikes(PointId point) {
     return strikesByPoint.getOrDefault(point, 0);
   }
 
   /** Returns the keys of the points at which a fault has struck. */
-  public Set<String> struckPoints() {
+  public Set<PointId> struckPoints() {
     return Collections.unmodifiableSet(strikesByPoint.keySet());
   }
 
-  public boolean is(String key, State state) {
+  public boolean is(AttemptId key, State state) {
     return tallies.containsKey(key) && tallies.get(key).state() == state;
   }
 
-  public int runs(String key) {
+  public int runs(AttemptId key) {
     return tallies.containsKey(key) ? tallies.get(key).runs() : 0;
   }
 }

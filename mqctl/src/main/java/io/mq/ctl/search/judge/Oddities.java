@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.events.SeenFailure.Absence;
 import io.mq.ctl.chaos.judge.Cause.Label;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Result;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 public final class Oddities {
 
   private static final int MAX_SHAPES = 500;
-  private static final int MAX_SITES = 50;
+  private static final int MAX_PLACES = 50;
 
   /** What a failure means for the verdict. Saved searches have these names. */
   public enum Standing {
@@ -47,15 +48,15 @@ public final class Oddities {
   public record Seen(SeenFailure failure, Standing standing, String place, List<Doubt> doubts) {
 
     public Seen plus(Seen other) {
-      Map<Optional<Site>, Outcome> all = new LinkedHashMap<>();
+      Map<Optional<AttemptId>, Outcome> all = new LinkedHashMap<>();
       Stream.concat(doubts.stream(), other.doubts.stream())
           .forEach(it ->
               all.merge(
-                  it.site()
-                      .filter(site ->
-                          site.point().isEmpty()
-                              || all.size() < MAX_SITES
-                              || all.containsKey(it.site())),
+                  it.attempt()
+                      .filter(key ->
+                          key.point().isEmpty()
+                              || all.size() < MAX_PLACES
+                              || all.containsKey(it.attempt())),
                   it.outcome(),
                   Outcome::alsoSigned));
       return new Seen(
@@ -67,22 +68,22 @@ public final class Oddities {
   }
 
   /** A question, and where it came, if that is known. */
-  public record Doubt(Optional<Site> site, Outcome outcome) {}
+  public record Doubt(Optional<AttemptId> attempt, Outcome outcome) {}
 
-  /** The saved form. */
-  public record Saved(List<Seen> seen, Course.Asked asked) {}
+  /** What it knows between two calls. */
+  public record Conclusions(List<Seen> seen, Course.Asked asked) {}
 
   private final Map<String, List<Seen>> byShape = new LinkedHashMap<>();
 
   private Course.Asked asked;
 
-  Oddities(Saved saved) {
-    asked = saved.asked();
-    saved.seen().forEach(this::add);
+  Oddities(Conclusions earlier) {
+    asked = earlier.asked();
+    earlier.seen().forEach(this::add);
   }
 
-  public Saved saved() {
-    return new Saved(seen().toList(), asked);
+  public Conclusions conclusions() {
+    return new Conclusions(seen().toList(), asked);
   }
 
   public Course.Asked asked() {
@@ -105,7 +106,7 @@ public final class Oddities {
   /** Takes a trial that has ended with an attempt. */
   void tried(Attempt last, String place, Result result, Predicate<SeenFailure> isQuestion) {
     asked = asked.plus(result.tests().asked());
-    Optional<Site> site = Optional.of(Site.of(last));
+
     for (SeenFailure it : result.tests().failures()) {
       if (isQuestion.test(it)) {
         Outcome doubt =
@@ -113,9 +114,14 @@ public final class Oddities {
                 .outcome()
                 .remarking(Why.QUESTION.about(place, it))
                 .signed(lines(Label.DOUBT, it));
-        add(new Seen(it, Standing.UNEXPLAINED, last.place(), List.of(new Doubt(site, doubt))));
+        add(
+            new Seen(
+                it,
+                Standing.UNEXPLAINED,
+                last.name(),
+                List.of(new Doubt(Optional.of(last.key()), doubt))));
       } else {
-        add(new Seen(it, Standing.SHOWN, last.place(), List.of()));
+        add(new Seen(it, Standing.SHOWN, last.name(), List.of()));
       }
     }
   }

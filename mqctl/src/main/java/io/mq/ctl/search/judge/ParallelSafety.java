@@ -26,8 +26,8 @@ public final class ParallelSafety {
   private Answer answer;
   private int passed;
 
-  ParallelSafety(Answer saved, Layout layout) {
-    answer = layout.hasTests() ? saved : Answer.YES;
+  ParallelSafety(Answer earlier, Layout layout) {
+    answer = layout.hasTests() ? earlier : Answer.YES;
   }
 
   public Answer answer() {

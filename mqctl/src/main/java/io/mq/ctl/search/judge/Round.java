@@ -80,7 +80,7 @@ public record Round(List<Attempt> attempts, Result result) {
   /** Returns the outcome of an attempt that proves nothing. */
   Outcome doubt(int attempt, Layout layout) {
     Why why = result.isStarved() ? Why.STARVED : Why.PROVES_NOTHING;
-    Outcome doubt = result.outcome().remarking(why.about(layout.place(attempts.get(attempt))));
+    Outcome doubt = result.outcome().remarking(why.about(layout.name(attempts.get(attempt))));
     if (result.isWell() && missed(attempt).isPresent()) {
       doubt = doubt.because(missed(attempt).get().reason());
     }

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * @param mayBeChance whether that is a test that failed once, and then passed
  * @param cursor how many of its guesses, or of the shorter forms of its recipe, have not shown it
  * @param also the faults and points at which it has shown
+ * @param tries in their order. A finding of an old release may lack the first ones
  */
 public record Suspicion(
     int id,
@@ -40,7 +41,8 @@ public record Suspicion(
     Sighting first,
     Proof proof,
     int cursor,
-    List<String> also) {
+    List<String> also,
+    List<Try> tries) {
 
   /** The fewer faults a finding needs, the less there is to understand. */
   public static final Comparator<Suspicion> SIMPLEST_FIRST =
@@ -60,6 +62,7 @@ public record Suspicion(
   private static final long MIN_LATE_MILLIS = 60_000;
   private static final int MAX_TRIES = 12;
   private static final int MAX_ALSO = 100;
+  private static final int MAX_NOTED_TRIES = 1_000;
 
   /**
    * The circumstances in which it was first seen.
@@ -85,7 +88,12 @@ public record Suspicion(
   }
 
   public Suspicion numbered(int other) {
-    return new Suspicion(other, outcome, mayBeChance, recipe, first, proof, cursor, also);
+    return new Suspicion(other, outcome, mayBeChance, recipe, first, proof, cursor, also, tries);
+  }
+
+  Suspicion noting(Try run) {
+    List<Try> all = Stream.concat(tries.stream(), Stream.of(run)).limit(MAX_NOTED_TRIES).toList();
+    return new Suspicion(id, outcome, mayBeChance, recipe, first, proof, cursor, also, all);
   }
 
   /** Returns the attempt after which it shows. */
@@ -239,18 +247,18 @@ public record Suspicion(
     }
     Outcome best = isFirst ? outcome : result.outcome();
     return new Suspicion(
-        id, best, mayBeChance, recipe, first, proof.shortened(isShort), cursor, also);
+        id, best, mayBeChance, recipe, first, proof.shortened(isShort), cursor, also, tries);
   }
 
   private Suspicion showing(Outcome other) {
-    return new Suspicion(id, other, mayBeChance, recipe, first, proof, cursor, also);
+    return new Suspicion(id, other, mayBeChance, recipe, first, proof, cursor, also, tries);
   }
 
   private Suspicion counting(Recipe tried, Result result, boolean shows, Options options) {
     int runs = Math.max(1, result.tests().runs());
     if (proof.repeats() == 0 && shows) {
-      int tries = Collections.frequency(guesses(options).subList(0, cursor + 1), tried);
-      return adopting(tried, result, proof.counting(tries, 1, runs));
+      int times = Collections.frequency(guesses(options).subList(0, cursor + 1), tried);
+      return adopting(tried, result, proof.counting(times, 1, runs));
     }
     if (proof.repeats() == 0) {
       return with(proof.counting(proof.tries() + 1, 0, runs), cursor + 1);
@@ -278,11 +286,12 @@ public record Suspicion(
             && !result.outcome().notes().needsNoFault()
             && isLike(result.outcome());
     Outcome best = staysWrong || isSimpler ? outcome : result.outcome();
-    return new Suspicion(id, best, result.mayBeChance(), shown, first, counted, 0, also).judged();
+    return new Suspicion(id, best, result.mayBeChance(), shown, first, counted, 0, also, tries)
+        .judged();
   }
 
   Suspicion with(Proof other, int otherCursor) {
-    return new Suspicion(id, outcome, mayBeChance, recipe, first, other, otherCursor, also)
+    return new Suspicion(id, outcome, mayBeChance, recipe, first, other, otherCursor, also, tries)
         .judged();
   }
 
@@ -301,14 +310,14 @@ public record Suspicion(
   Suspicion joining(Suspicion other) {
     List<String> places =
         Stream.of(
-                Stream.of(subject().place()),
+                Stream.of(subject().name()),
                 also.stream(),
-                Stream.of(other.subject().place()),
+                Stream.of(other.subject().name()),
                 other.also.stream())
             .flatMap(names -> names)
             .distinct()
             .limit(MAX_ALSO)
             .toList();
-    return new Suspicion(id, outcome, mayBeChance, recipe, first, proof, cursor, places);
+    return new Suspicion(id, outcome, mayBeChance, recipe, first, proof, cursor, places, tries);
   }
 }

@@ -1,6 +1,7 @@
 package io.mq.ctl.search.judge;
 
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Pace;
 import io.mq.ctl.search.model.Result;
@@ -38,25 +39,26 @@ public final class Trust {
   }
 
   /**
-   * The saved form.
+   * What it knows between two calls.
    *
    * @param flaky the cases that have failed without a fault
    * @param toleratesDiskErrors whether a test has failed for a moment after an error of a disk
    */
-  public record Saved(Map<String, Runs> cells, List<String> flaky, boolean toleratesDiskErrors) {}
+  public record Conclusions(
+      Map<AttemptId, Runs> cells, List<String> flaky, boolean toleratesDiskErrors) {}
 
-  private final Map<String, Runs> cells;
+  private final Map<AttemptId, Runs> cells;
   private final SortedSet<String> flaky;
   private boolean toleratesDiskErrors;
 
-  Trust(Saved saved) {
-    cells = new TreeMap<>(saved.cells());
-    flaky = new TreeSet<>(saved.flaky());
-    toleratesDiskErrors = saved.toleratesDiskErrors();
+  Trust(Conclusions earlier) {
+    cells = new TreeMap<>(earlier.cells());
+    flaky = new TreeSet<>(earlier.flaky());
+    toleratesDiskErrors = earlier.toleratesDiskErrors();
   }
 
-  public Saved saved() {
-    return new Saved(new TreeMap<>(cells), List.copyOf(flaky), toleratesDiskErrors);
+  public Conclusions conclusions() {
+    return new Conclusions(new TreeMap<>(cells), List.copyOf(flaky), toleratesDiskErrors);
   }
 
   private Runs runs(Attempt cell) {

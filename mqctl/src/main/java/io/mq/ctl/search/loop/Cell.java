@@ -35,7 +35,7 @@ public record Cell(
 
   /** Returns its name as {@code --only} takes it. */
   public String name() {
-    return service.cell(outage);
+    return service.cell(outage).name();
   }
 
   public boolean is(Outcome.Kind kind) {

@@ -2,11 +2,14 @@ package io.mq.ctl.search.loop;
 
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
+import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
+import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One thing that has happened in a search. A search is the list of these, and all that it knows
@@ -18,10 +21,19 @@ public sealed interface Entry {
   record Call(Layout layout, Options options, List<AcceptedEntry> accepted) implements Entry {}
 
   /**
-   * The search begins with what another has concluded. Releases up to 0.12.0 saved only that. After
-   * a change of the inputs, it says what to try first.
+   * The search begins after a change of its inputs, or after another has ended with a finding.
+   *
+   * @param points those at which something has failed, with the way to each
    */
-  record Inherited(Saved conclusions) implements Entry {}
+  record Inherited(Outdated outdated, List<KnownPoint> points) implements Entry {}
+
+  /**
+   * The search begins with what a release up to 0.12.0 has concluded, which saved no trials.
+   *
+   * @param state as that release wrote it. Only this and the layout are saved
+   */
+  record Converted(Map<String, Object> state, Layout layout, Conclusions conclusions)
+      implements Entry {}
 
   /** The search takes over the whole list of one of its shards. */
   record OfShard(List<Entry> entries) implements Entry {}

@@ -3,13 +3,13 @@ package io.mq.ctl.search.loop;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.ParallelSafety;
 import io.mq.ctl.search.judge.Round;
-import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.loop.Entry.NotStarted.Remedy;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Lanes;
@@ -45,8 +45,8 @@ public final class Loop {
   private boolean hasAdvanced;
 
   /** Begins or continues a search. */
-  public Loop(Layout layout, Options options, Lanes.Capacity capacity, Saved saved) {
-    state = new State(layout, options, saved);
+  public Loop(Layout layout, Options options, Lanes.Capacity capacity, Conclusions earlier) {
+    state = new State(layout, options, earlier);
     known = state.known;
     lanes = new Lanes(mustRunAlone() ? new Lanes.Capacity(1, true) : capacity);
     order = new Order(known, state.plan, lanes, state.spentMillis);
@@ -54,7 +54,7 @@ public final class Loop {
   }
 
   /** Says which failures the team has accepted. The caller does so before the first job. */
-  public void accept(BiPredicate<Site, Outcome> test) {
+  public void accept(BiPredicate<Place, Outcome> test) {
     state.accept(test);
   }
 

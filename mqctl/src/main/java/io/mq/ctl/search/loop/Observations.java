@@ -1,5 +1,6 @@
 package io.mq.ctl.search.loop;
 
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Attempt;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  *
  * @param errors the most notable first
  * @param lags the longest first
+ * @param storms of all runs that have ended, also of the repeats of findings
  */
 public record Observations(
     List<NodeError> errors,
@@ -26,13 +28,21 @@ public record Observations(
     List<Stopped> stopped,
     List<FailedStart> failedStarts,
     Optional<RaftCoverage> raft,
-    Optional<Observed.Forgotten> forgotten) {
+    Optional<Observed.Forgotten> forgotten,
+    List<Cued.Stormed> storms) {
   public static final Observations NONE =
       new Observations(
-          List.of(), List.of(), List.of(), List.of(), Optional.empty(), Optional.empty());
+          List.of(),
+          List.of(),
+          List.of(),
+          List.of(),
+          Optional.empty(),
+          Optional.empty(),
+          List.of());
 
   public static final int MAX_ERRORS = 100;
   private static final int MAX_OTHERS = 100;
+  private static final int MAX_STORMS = 10_000;
 
   /**
    * A run that the end of a call has stopped.
@@ -88,13 +98,21 @@ public record Observations(
         Stream.concat(forgotten.stream(), run.forgotten().stream())
             .reduce((first, more) ->
                 new Observed.Forgotten(
-                    first.sentence(), first.folder(), first.runs() + more.runs())));
+                    first.sentence(), first.folder(), first.runs() + more.runs())),
+        storms);
+  }
+
+  Observations plusStorms(List<Cued.Stormed> more) {
+    List<Cued.Stormed> all =
+        Stream.concat(storms.stream(), more.stream()).limit(MAX_STORMS).toList();
+    return new Observations(errors, lags, stopped, failedStarts, raft, forgotten, all);
   }
 
   /** Adds those of another shard. */
   Observations plus(Observations other) {
     Observations all =
-        plus(new Observed(other.errors, other.lags, Optional.empty(), other.raft, other.forgotten));
+        plus(new Observed(other.errors, other.lags, Optional.empty(), other.raft, other.forgotten))
+            .plusStorms(other.storms);
     for (Stopped run : other.stopped) {
       all = all.plus(run);
     }
@@ -124,7 +142,7 @@ public record Observations(
     } else if (all.size() < MAX_OTHERS) {
       all.add(start);
     }
-    return new Observations(errors, lags, stopped, List.copyOf(all), raft, forgotten);
+    return new Observations(errors, lags, stopped, List.copyOf(all), raft, forgotten, storms);
   }
 
   /** A later call runs the stopped trials again, but may not see again what they have seen. */
@@ -138,6 +156,6 @@ public record Observations(
 
   private Observations withStopped(Stream<Stopped> runs) {
     return new Observations(
-        errors, lags, runs.limit(MAX_OTHERS).toList(), failedStarts, raft, forgotten);
+        errors, lags, runs.limit(MAX_OTHERS).toList(), failedStarts, raft, forgotten, storms);
   }
 }

@@ -1,19 +1,19 @@
 package io.mq.ctl.search.loop;
 
 import io.mq.ctl.chaos.faults.Outage;
-import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Oddities.Doubt;
 import io.mq.ctl.search.judge.ParallelSafety;
-import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
@@ -23,7 +23,6 @@ import io.mq.ctl.search.plan.Plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +41,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
    * @param tallies the attempts that have run, with the state that a finding gives them
    * @param left how many more attempts it will get at most
    */
-  public record Place(KnownPoint point, List<Tally> tallies, long left) {
+  public record PointResults(KnownPoint point, List<Tally> tallies, long left) {
 
     /** Returns true if a fault has struck there, and a check has followed. */
     public boolean wasTried() {
@@ -95,7 +94,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
 
   /** Returns the attempts that failed before the inputs changed, and have not run since. */
   public List<Attempt> formerFailures() {
-    return open().stream().filter(known.outdated::hasFailed).toList();
+    return open().stream().filter(it -> known.outdated.hasFailed(it.key())).toList();
   }
 
   /**
@@ -115,7 +114,8 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
     return failedPlaces(key ->
         !hasResult(key)
             && plan.attempt(key)
-                .filter(it -> !known.isOpen(it) && !hasFailedOrIsInDoubt(it.follows()))
+                .filter(it ->
+                    !known.isOpen(it) && key.follows().filter(this::hasFailedOrIsInDoubt).isEmpty())
                 .isPresent());
   }
 
@@ -123,27 +123,28 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
    * Returns the places of the trials that failed before the inputs changed, and have now passed.
    */
   public List<String> notSeenAgain() {
-    Predicate<String> hasPassed = key -> known.hasSurvived(key) && !hasFailedOrIsInDoubt(key);
+    Predicate<AttemptId> hasPassed = key -> known.hasSurvived(key) && !hasFailedOrIsInDoubt(key);
     List<String> gone = new ArrayList<>(failedPlaces(hasPassed));
     gone.removeAll(failedPlaces(hasPassed.negate()));
-    allFindings().forEach(it -> gone.remove(it.subject().place()));
+    allFindings().forEach(it -> gone.remove(it.subject().key().place().name()));
     return gone;
   }
 
-  private List<String> failedPlaces(Predicate<String> isChosen) {
-    return known.outdated.failed().stream()
+  private List<String> failedPlaces(Predicate<AttemptId> isChosen) {
+    return known.outdated.failed().keySet().stream()
         .filter(isChosen)
-        .map(key -> known.outdated.places().getOrDefault(key, key))
+        .sorted()
+        .map(key -> known.outdated.failed().get(key).name())
         .distinct()
         .toList();
   }
 
-  private boolean hasResult(String key) {
+  private boolean hasResult(AttemptId key) {
     return known.hasSurvived(key) || hasFailedOrIsInDoubt(key);
   }
 
   /** The result reports such an attempt anyway, unless the team has accepted it. */
-  private boolean hasFailedOrIsInDoubt(String key) {
+  private boolean hasFailedOrIsInDoubt(AttemptId key) {
     return known.findings.blames(key)
         || known.findings.suspects(key)
         || tally(key).filter(it -> it.state() == Ledger.State.FAILED || it.isDoubt()).isPresent();
@@ -204,13 +205,14 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
         .filter(it ->
             topology().unreached().contains(it.node())
                 || Outage.ofTable().stream()
-                    .anyMatch(outage -> known.ledger.is(it.cell(outage), Ledger.State.PASSED)))
+                    .anyMatch(outage ->
+                        known.ledger.is(AttemptId.of(it.cell(outage)), Ledger.State.PASSED)))
         .toList();
   }
 
   /** Returns the test cases that have failed without any fault; an empty name is the command. */
   public List<String> flaky() {
-    return known.trust.saved().flaky();
+    return known.trust.conclusions().flaky();
   }
 
   /** Returns true if the user's tests are not run side by side, because they may collide. */
@@ -219,7 +221,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   }
 
   /** Returns the tally of an attempt, which has failed if it has a finding to itself. */
-  public Optional<Tally> tally(String key) {
+  public Optional<Tally> tally(AttemptId key) {
     return known.ledger.tally(key).map(it -> known.findings.blames(key) ? it.failed() : it);
   }
 
@@ -235,8 +237,8 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
     List<Doubt> all = new ArrayList<>(known.oddities.doubts());
     tallies().stream()
         .filter(it -> it.isDoubt() && !known.findings.suspects(it.attempt()))
-        .forEach(
-            it -> it.outcome().ifPresent(run -> all.add(new Doubt(Optional.of(Site.of(it)), run))));
+        .forEach(it ->
+            it.outcome().ifPresent(run -> all.add(new Doubt(Optional.of(it.attempt()), run))));
     known.baseline.supervisorDoubt().ifPresent(it -> all.add(new Doubt(Optional.empty(), it)));
     return all;
   }
@@ -297,11 +299,10 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
       // The system came back, but a cell is no better than its worst trial.
       outcome =
           known.oddities.doubts().stream()
-              .filter(
-                  it -> it.site().filter(site -> site.attempt().equals(attempt.key())).isPresent())
+              .filter(it -> it.attempt().equals(Optional.of(attempt.key())))
               .min(
                   Comparator.comparing(
-                      it -> known.findings.accepts(it.site().orElseThrow(), it.outcome())))
+                      it -> known.findings.accepts(attempt.key().place(), it.outcome())))
               .map(Doubt::outcome)
               .orElse(outcome);
     }
@@ -324,22 +325,24 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   }
 
   /** Returns all points that have been seen. */
-  public List<Place> places() {
-    Map<String, List<Tally>> tallies =
+  public List<PointResults> points() {
+    Map<Optional<PointId>, List<Tally>> tallies =
         tallies().stream().collect(Collectors.groupingBy(Tally::point));
-    Map<String, Long> left =
+    Map<Optional<PointId>, Long> left =
         open().stream().collect(Collectors.groupingBy(Attempt::point, Collectors.counting()));
     return plan.catalog.all().stream()
         .map(it ->
-            new Place(
-                it, tallies.getOrDefault(it.key(), List.of()), left.getOrDefault(it.key(), 0L)))
+            new PointResults(
+                it,
+                tallies.getOrDefault(Optional.of(it.key()), List.of()),
+                left.getOrDefault(Optional.of(it.key()), 0L)))
         .toList();
   }
 
   /** Returns true if a fault that this call has chosen has struck at a point. */
   public boolean hasTriedChosenPoint() {
     Selection selection = known.options.selection();
-    for (Place place : places()) {
+    for (PointResults place : points()) {
       for (Tally tally : place.tallies()) {
         if (tally.state().hasStruck()
             && known.layout.targets().stream()
@@ -353,28 +356,17 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
     return false;
   }
 
-  /** Returns the values of {@code --only} that select no fault at any point seen. */
-  public List<String> unknownPoints() {
-    Map<Service, List<Point>> points = new HashMap<>();
-    for (Service service : known.layout.targets()) {
-      points.put(
-          service,
-          plan.catalog.all().stream()
-              .filter(it -> known.baseline.hasRoles() || it.nodes().contains(service.node()))
-              .map(KnownPoint::point)
-              .toList());
-    }
-    // Which faults fit a point is known only after it was seen, so the start cannot refuse these.
-    List<Outage> aimed =
-        Stream.concat(
-                plan.attempts().filter(it -> !it.point().isEmpty()).map(Attempt::outage),
-                plan.notAimed().stream())
-            .toList();
-    Selection selection = known.options.selection();
-    return Stream.of(selection.unmatched(points), selection.askingForOtherThan(aimed))
-        .flatMap(List::stream)
-        .distinct()
-        .toList();
+  /**
+   * Returns the values of {@code --only} for which the table has no cell, and no fault has struck.
+   */
+  public List<String> unmetValues() {
+    Stream<Selection.Strike> ofTable =
+        cells().stream()
+            .map(it -> new Selection.Strike(it.service(), it.outage(), Optional.empty()));
+    return known
+        .options
+        .selection()
+        .unmet(Stream.concat(ofTable, plan.settledAtPoints()).toList(), known.layout.targets());
   }
 
   /** Returns the cells that the user has left out, but that a trial at a point needed first. */
@@ -399,7 +391,9 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   public List<Service> untriedServices() {
     Set<String> tried = new HashSet<>();
     cells().stream().filter(Cell::hasMetFault).forEach(cell -> tried.add(cell.service().node()));
-    places().stream().filter(Place::wasTried).forEach(it -> tried.addAll(it.point().nodes()));
+    points().stream()
+        .filter(PointResults::wasTried)
+        .forEach(it -> tried.addAll(it.point().nodes()));
     storms().stream()
         .filter(it -> tally(it.key()).filter(run -> run.state().hasStruck()).isPresent())
         .forEach(it -> tried.addAll(it.nodes()));
@@ -410,7 +404,7 @@ public record Progress(Knowledge known, Plan plan, Observations observations) {
   public List<Outage> untriedOutages() {
     Set<Outage> untried = EnumSet.allOf(Outage.class);
     cells().stream().filter(Cell::hasMetFault).map(Cell::outage).forEach(untried::remove);
-    places().stream()
+    points().stream()
         .flatMap(place -> place.tallies().stream())
         .filter(it -> it.state().hasStruck())
         .map(Tally::outage)

@@ -1,7 +1,7 @@
 package io.mq.ctl.search.loop;
 
-import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 
@@ -14,13 +14,13 @@ public final class Replay {
 
   /** Reads the accepted findings of a call. Their places are words, which this package lacks. */
   public interface Acceptance {
-    BiPredicate<Site, Outcome> of(Entry.Call call);
+    BiPredicate<Place, Outcome> of(Entry.Call call);
   }
 
   private final Acceptance acceptance;
 
   /** Those before the current call. */
-  private Saved before = Saved.START;
+  private Conclusions before = Conclusions.START;
 
   /** Empty between calls. */
   private Optional<State> state = Optional.empty();
@@ -36,16 +36,17 @@ public final class Replay {
    */
   public void add(Entry entry) {
     switch (entry) {
-      case Entry.Inherited(Saved conclusions) -> continueFrom(conclusions);
+      case Entry.Inherited inherited -> continueFrom(Conclusions.of(inherited));
+      case Entry.Converted old -> continueFrom(old.conclusions());
       case Entry.OfShard(var entries) -> {
         // Each shard is judged by what it alone knew, so that no other can explain its findings
         // away.
         Replay shard = new Replay(acceptance);
         entries.forEach(shard::add);
-        continueFrom(Union.of(saved(), shard.saved()));
+        continueFrom(Union.of(conclusions(), shard.conclusions()));
       }
       case Entry.Call next -> {
-        State begun = new State(next.layout(), next.options(), saved());
+        State begun = new State(next.layout(), next.options(), conclusions());
         begun.accept(acceptance.of(next));
         state = Optional.of(begun);
       }
@@ -54,14 +55,14 @@ public final class Replay {
     }
   }
 
-  private void continueFrom(Saved conclusions) {
+  private void continueFrom(Conclusions conclusions) {
     before = conclusions;
     state = Optional.empty();
   }
 
   /** Returns the conclusions from all entries so far. */
-  public Saved saved() {
-    return state.map(State::saved).orElse(before);
+  public Conclusions conclusions() {
+    return state.map(State::conclusions).orElse(before);
   }
 
   /** Returns a view of the current call; empty between calls. */

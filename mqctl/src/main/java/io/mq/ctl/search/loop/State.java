@@ -3,11 +3,11 @@ package io.mq.ctl.search.loop;
 import io.mq.ctl.search.judge.Judge;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Round;
-import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.plan.Plan;
@@ -33,17 +33,17 @@ final class State {
   private int lastRun;
 
   /** Begins a call with the conclusions of those before it. */
-  State(Layout layout, Options options, Saved before) {
+  State(Layout layout, Options options, Conclusions before) {
     known = new Knowledge(layout, options, before);
     plan = new Plan(known, before.catalog());
     judge = new Judge(known, plan);
     spentMillis = new TreeMap<>(before.spentMillis());
     observations = before.observations().forNextCall();
-    lastRun = before.lastNumber();
+    lastRun = before.lastRun();
   }
 
   /** Says which failures the team has accepted. The caller does so before the first event. */
-  void accept(BiPredicate<Site, Outcome> test) {
+  void accept(BiPredicate<Place, Outcome> test) {
     known.findings.accept(test);
     plan.changed();
   }
@@ -68,7 +68,8 @@ final class State {
     Result result = run.result();
     Round round = new Round(task.attempts(), result);
     lastRun = run.number();
-    observations = observations.plus(result.observed());
+    observations =
+        observations.plus(result.observed()).plusStorms(result.outcome().notes().storms());
     plan.forgetLookups();
     if (task instanceof Task.Baseline && result.outcome().kind() == Outcome.Kind.BACK) {
       plan.catalog.addBaseline(result, judge::forgetMisses);
@@ -105,7 +106,7 @@ final class State {
             event.name(),
             event.struck(),
             outcome.run().folder(),
-            outcome.symptom().map(_ -> outcome.reason()),
+            outcome.symptom().map(_ -> outcome.quote().headline()),
             result.observed().silence());
     observations = observations.plus(result.observed());
     if (!result.faults().begun().isEmpty() || run.hasSeenSomething()) {
@@ -117,19 +118,18 @@ final class State {
     return new Progress(known, plan, observations);
   }
 
-  Saved saved() {
-    return new Saved(
-        known.baseline.saved(),
+  Conclusions conclusions() {
+    return new Conclusions(
+        known.baseline.conclusions(),
         known.safety.answer(),
-        plan.catalog.saved(),
+        plan.catalog.conclusions(),
         known.ledger.all(),
-        known.trust.saved(),
-        known.oddities.saved(),
+        known.trust.conclusions(),
+        known.oddities.conclusions(),
         known.findings.all(),
         known.slowestMillis(),
         new TreeMap<>(spentMillis),
         Optional.of(known.outdated).filter(_ -> known.hasChanged),
-        known.journal.all(),
         observations,
         lastRun,
         known.ledger.allMisses());

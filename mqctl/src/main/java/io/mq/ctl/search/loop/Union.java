@@ -1,7 +1,6 @@
 package io.mq.ctl.search.loop;
 
 import io.mq.ctl.search.judge.Baseline;
-import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Oddities;
@@ -16,7 +15,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -37,13 +35,13 @@ final class Union {
 
   private Union() {}
 
-  static Saved of(Saved one, Saved other) {
+  static Conclusions of(Conclusions one, Conclusions other) {
     // Both have numbered their findings from 1.
-    int offset = one.lastNumber();
+    int offset = one.lastRun();
     List<Suspicion> findings =
         other.findings().stream().map(it -> it.numbered(it.id() + offset)).toList();
-    List<Journal.Entry> runs = other.journal().stream().map(it -> it.shifted(offset)).toList();
-    return new Saved(
+
+    return new Conclusions(
         calm(one.calm(), other.calm()),
         other.company() == ParallelSafety.Answer.UNKNOWN
                 || one.company() == ParallelSafety.Answer.NO
@@ -53,26 +51,25 @@ final class Union {
         byKey(
             both(one.tallies(), other.tallies()), Tally::attempt, BinaryOperator.maxBy(BY_WEIGHT)),
         trust(one.trust(), other.trust()),
-        new Oddities.Saved(
+        new Oddities.Conclusions(
             both(one.oddities().seen(), other.oddities().seen()),
             one.oddities().asked().plus(other.oddities().asked())),
         both(one.findings(), findings),
         Math.max(one.slowestMillis(), other.slowestMillis()),
         both(one.spentMillis(), other.spentMillis(), Long::sum),
         Stream.concat(one.outdated().stream(), other.outdated().stream()).reduce(Union::outdated),
-        both(one.journal(), runs),
         one.observations().plus(other.observations()),
-        offset + other.lastNumber(),
+        offset + other.lastRun(),
         both(one.misses(), other.misses(), Integer::sum));
   }
 
-  private static Baseline.Saved calm(Baseline.Saved one, Baseline.Saved other) {
+  private static Baseline.Conclusions calm(Baseline.Conclusions one, Baseline.Conclusions other) {
     // A shard whose load has never passed knows nothing about the nodes.
-    List<Baseline.Saved> passed =
+    List<Baseline.Conclusions> passed =
         Stream.of(one, other).filter(it -> it.pace().isPresent()).toList();
-    Baseline.Saved first = passed.isEmpty() ? other : passed.getFirst();
-    Baseline.Saved last = passed.isEmpty() ? other : passed.getLast();
-    return new Baseline.Saved(
+    Baseline.Conclusions first = passed.isEmpty() ? other : passed.getFirst();
+    Baseline.Conclusions last = passed.isEmpty() ? other : passed.getLast();
+    return new Baseline.Conclusions(
         // A slower suite gets fewer trials, so the slowest shard has left out the others.
         passed.stream()
             .flatMap(it -> it.pace().stream())
@@ -88,18 +85,19 @@ final class Union {
         one.badRun().or(other::badRun));
   }
 
-  private static PointCatalog.Saved catalog(PointCatalog.Saved one, PointCatalog.Saved other) {
+  private static PointCatalog.Conclusions catalog(
+      PointCatalog.Conclusions one, PointCatalog.Conclusions other) {
     // The origins are ordered by how easily a fault gets to their points.
     BinaryOperator<KnownPoint> easier =
         (a, b) -> a.origin().compareTo(b.origin()) <= 0 ? a.plus(b) : b.plus(a);
-    return new PointCatalog.Saved(
+    return new PointCatalog.Conclusions(
         byKey(both(one.points(), other.points()), KnownPoint::key, easier),
         both(one.folded(), other.folded(), (own, _) -> own),
         one.isCutOff() || other.isCutOff());
   }
 
-  private static Trust.Saved trust(Trust.Saved one, Trust.Saved other) {
-    return new Trust.Saved(
+  private static Trust.Conclusions trust(Trust.Conclusions one, Trust.Conclusions other) {
+    return new Trust.Conclusions(
         both(
             one.cells(),
             other.cells(),
@@ -108,27 +106,25 @@ final class Union {
         one.toleratesDiskErrors() || other.toleratesDiskErrors());
   }
 
-  /** An attempt that has failed has the lowest rank. */
   private static Outdated outdated(Outdated one, Outdated other) {
     return new Outdated(
         both(one.ranks(), other.ranks(), Math::min),
-        both(one.places(), other.places(), (own, _) -> own));
+        both(one.missed(), other.missed(), Math::min),
+        both(one.failed(), other.failed(), (own, _) -> own));
   }
 
   private static <T> List<T> both(List<T> one, List<T> other) {
     return Stream.concat(one.stream(), other.stream()).toList();
   }
 
-  private static <T> Map<String, T> both(
-      Map<String, T> one, Map<String, T> other, BinaryOperator<T> merge) {
-    Map<String, T> all = new TreeMap<>(one);
+  private static <K, T> Map<K, T> both(Map<K, T> one, Map<K, T> other, BinaryOperator<T> merge) {
+    Map<K, T> all = new LinkedHashMap<>(one);
     other.forEach((key, value) -> all.merge(key, value, merge));
     return all;
   }
 
-  private static <T> List<T> byKey(
-      List<T> values, Function<T, String> key, BinaryOperator<T> merge) {
-    Map<String, T> all = new LinkedHashMap<>();
+  private static <K, T> List<T> byKey(List<T> values, Function<T, K> key, BinaryOperator<T> merge) {
+    Map<K, T> all = new LinkedHashMap<>();
     values.forEach(it -> all.merge(key.apply(it), it, merge));
     return List.copyOf(all.values());
   }

@@ -4,23 +4,16 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * One thing to try: the outage of a cell, a fault at a point with what leads there and what
  * follows, or plain outages that may show new points.
  *
- * @param key names it among all attempts of a search
- * @param point the key of its point, or empty
  * @param nodes the ids of all that its moves may hit
- * @param follows the key of the attempt of which it is the second pass, or empty
  */
-public record Attempt(
-    String key, String point, Share share, List<Move> moves, List<String> nodes, String follows) {
-
-  /** Ends the key of a second form. */
-  public static final String SECOND = "|2";
+public record Attempt(AttemptId key, Share share, List<Move> moves, List<String> nodes) {
 
   /**
    * The kinds of work, which share the time by their weights. Otherwise the many points of a
@@ -81,7 +74,7 @@ public record Attempt(
   }
 
   public boolean isStorm() {
-    return share == Share.STORMS || share == Share.LONG_STORMS;
+    return key.place() instanceof Place.Storm;
   }
 
   /** Returns the situation of a storm. */
@@ -90,15 +83,12 @@ public record Attempt(
   }
 
   public boolean isCell() {
-    return share == Share.EVERYDAY
-        || share == Share.TABLE
-        || share == Share.LONG_CELLS
-        || share == Share.CELLS_OF_PEERS;
+    return key.place() instanceof Place.Cell;
   }
 
   /** Returns true for the first form of a cell, which shows what its outage does to the tests. */
   public boolean isPlain() {
-    return isCell() && follows.isEmpty();
+    return isCell() && key.isFirst();
   }
 
   /** Returns true if one of its moves strikes several times. */
@@ -114,14 +104,8 @@ public record Attempt(
     return isCell() ? !isPlain() && isCounted() : !isCounted();
   }
 
-  /** Returns the key of an attempt without the mark of a second form. */
-  public static String firstKey(String key) {
-    return key.endsWith(SECOND) ? firstKey(key.substring(0, key.length() - SECOND.length())) : key;
-  }
-
-  /** Returns the {@link #place} of an outage at the point with this name. */
-  public static String place(Outage outage, String point) {
-    return outage.word() + " before " + point;
+  public Optional<PointId> point() {
+    return key.point();
   }
 
   /** Returns true if it has an outage after which a node must catch up. */
@@ -131,7 +115,7 @@ public record Attempt(
 
   /** Returns true for the long outage of a replica that shows the points of catching up. */
   public boolean leavesNodeBehind() {
-    return share == Share.LONG_OUTAGES && point.isEmpty();
+    return share == Share.LONG_OUTAGES && point().isEmpty();
   }
 
   /**
@@ -165,34 +149,23 @@ public record Attempt(
     return mainMove().outage();
   }
 
-  /** Returns a text such as {@code kill before write log after sync}, as --skip takes it. */
-  public String place() {
-    return place(UnaryOperator.identity());
+  /** Returns the {@link Place#name} of what is left of it, since a finding may need fewer moves. */
+  public String name() {
+    return name(UnaryOperator.identity());
   }
 
   /** Returns the same, with other names for the selectors of its moves. */
-  public String place(UnaryOperator<String> names) {
+  String name(UnaryOperator<String> names) {
     if (aimed() >= 0) {
-      return place(outage(), aim().point());
+      return Place.before(outage(), aim().point());
     }
-    if (!point.isEmpty()) {
+    return switch (key.place()) {
       // A finding may turn out not to need the point at which it was first seen.
-      return outage().word() + " " + names.apply(moves.getLast().nodes());
-    }
-    return isCell() || isStorm() || !key.equals(sequence(share, moves, it -> it))
-        ? firstKey(key)
-        : sequence(share, moves, names);
-  }
-
-  /** Returns the name of some plain outages in a row, such as {@code long kill db, isolate web}. */
-  public static String sequence(Share share, List<Move> moves, UnaryOperator<String> names) {
-    return moves.stream()
-        // Accepted findings call it so, also where there are only clients to cut it off from.
-        .map(move ->
-            (move.outage() == Outage.CUT_OFF ? "isolate" : move.kind())
-                + " "
-                + names.apply(move.nodes()))
-        .collect(Collectors.joining(", ", share != Share.RECOVERY ? "long " : "", ""));
+      case Place.AtPoint _ -> outage().word() + " " + names.apply(moves.getLast().nodes());
+      case Place.Sequence all when all.steps().size() == moves.size() ->
+          Place.Sequence.of(all.isLong(), moves, names).name();
+      case Place.Cell _, Place.Storm _, Place.Sequence _ -> key.place().name();
+    };
   }
 
   /** Returns the origin of the points that first appear during it. */
@@ -205,7 +178,7 @@ public record Attempt(
   }
 
   public Attempt with(List<Move> others) {
-    return new Attempt(key, point, share, others, nodes, follows);
+    return new Attempt(key, share, others, nodes);
   }
 
   public Attempt changing(UnaryOperator<Move> change) {

@@ -72,13 +72,14 @@ public record KnownPoint(
   }
 
   /** A recovery does what a start does and more, so those two share their points. */
-  public String key() {
-    String key = service + ":" + point.name();
-    return switch (occasion) {
-      case WORK -> key;
-      case STARTING, RECOVERING -> point.isOfStart() ? key : key + "|start";
-      case CATCHING_UP -> key + "|long";
-    };
+  public PointId key() {
+    PointId.Stage stage =
+        switch (occasion) {
+          case WORK -> PointId.Stage.WORK;
+          case STARTING, RECOVERING -> point.isOfStart() ? PointId.Stage.WORK : PointId.Stage.START;
+          case CATCHING_UP -> PointId.Stage.CATCHING_UP;
+        };
+    return new PointId(service, point.name(), stage);
   }
 
   /** Returns true if a fault cannot wait for a later occurrence. */

@@ -66,9 +66,9 @@ public record Layout(
     return nodes.stream().map(node -> service(node).name()).toList();
   }
 
-  /** Returns the place of an attempt for people, who know its nodes by their names. */
-  public String place(Attempt attempt) {
-    return attempt.place(selector -> service(selector).name());
+  /** Returns the name of an attempt for people, who know its nodes by their names. */
+  public String name(Attempt attempt) {
+    return attempt.name(selector -> service(selector).name());
   }
 
   /** Returns true if the user's own commands run, which share one working directory. */

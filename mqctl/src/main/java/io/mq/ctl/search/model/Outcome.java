@@ -6,10 +6,10 @@ import io.mq.ctl.chaos.judge.Cause;
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.os.point.StableText;
 import io.mq.ctl.search.model.Remark.Why;
-import io.mq.ctl.support.finding.FindingKey;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -18,9 +18,6 @@ import java.util.stream.Stream;
  * that.
  *
  * @param symptom present if the run was a violation
- * @param text a few words, as the run has given them
- * @param reason one sentence of the run; empty if there was none
- * @param run where its evidence is
  * @param failures runs of the tests, or requests, that failed until the system was back
  * @param backMillis from the end of the last fault until the system was back
  * @param remark present if the search has overruled the run, or needed none
@@ -28,29 +25,21 @@ import java.util.stream.Stream;
 public record Outcome(
     Kind kind,
     Optional<Symptom> symptom,
-    String text,
-    String reason,
     Run run,
     long failures,
     long backMillis,
-    Optional<Remark> remark) {
+    Optional<Remark> remark,
+    Quote quote) {
 
   public static final Outcome UNTRIED = of(Why.UNTRIED.about(""));
   public static final Outcome STOPPED = of(Why.STOPPED.about(""));
 
-  /** Creates the outcome of a run. */
-  public Outcome(
-      Kind kind,
-      Optional<Symptom> symptom,
-      String text,
-      String reason,
-      Run run,
-      long failures,
-      long backMillis) {
-    this(kind, symptom, text, reason, run, failures, backMillis, Optional.empty());
-  }
-
   private static final int MAX_LINES = 5_000;
+
+  /** Creates the outcome of a run that has yet to be {@link #quoting quoted}. */
+  public Outcome(Kind kind, Optional<Symptom> symptom, Run run, long failures, long backMillis) {
+    this(kind, symptom, run, failures, backMillis, Optional.empty(), Quote.NONE);
+  }
 
   public enum Kind {
     UNTRIED,
@@ -68,50 +57,36 @@ public record Outcome(
    * The evidence of a run.
    *
    * @param folder within that of the search; empty if there was no run
-   * @param command repeats the run
-   * @param details the last lines of the logs and of the tests
    * @param victims the ids of the nodes that its faults have hit
    * @param leads for the last of those faults
    * @param signature see {@link Outcome#signature}; empty until the outcome is signed
    */
   public record Run(
       String folder,
-      String command,
-      List<String> details,
       List<String> victims,
       List<Lead> leads,
       Optional<List<String>> signature,
       Notes notes) {
 
-    public Run(
-        String folder,
-        String command,
-        List<String> details,
-        List<String> victims,
-        List<Lead> leads) {
+    public Run(String folder, List<String> victims) {
       this(
           folder,
-          command,
-          details,
           victims,
-          leads,
+          List.of(),
           Optional.empty(),
-          new Notes(details, false, List.of(), List.of(), false));
+          new Notes(false, List.of(), List.of(), false));
     }
   }
 
   /**
    * What else a run has shown.
    *
-   * @param brief the few details that prove its failure
-   * @param forgotTerm whether its reason warns of a forgotten term, or of answers that broke the
-   *     API. Saved searches have this name
+   * @param hasWarning whether a node has forgotten its term, or answers have broken the API
    * @param lastingErrors the kinds of those that services went on logging after the faults
    * @param needsNoFault whether it failed before its cluster had had any fault
    */
   public record Notes(
-      List<String> brief,
-      boolean forgotTerm,
+      boolean hasWarning,
       List<String> lastingErrors,
       List<Cued.Stormed> storms,
       boolean needsNoFault) {}
@@ -120,26 +95,31 @@ public record Outcome(
     return run.notes();
   }
 
-  /** Returns true if both have failed in one way, and with some words in common. */
+  /**
+   * Returns true if both have failed in one way, and with a cause in common, apart from numbers.
+   */
   public boolean isLike(Outcome other) {
-    boolean isNamed =
-        run.signature().isEmpty()
-            || other.run.signature().isEmpty()
-            || shows(Symptom.Kind.WRONG_RESULT::equals);
+    // One bug of a replicated system breaks many rules, so only the worst one tells bugs apart.
+    boolean isOnlyWorst =
+        shows(Symptom.Kind.WRONG_RESULT::equals)
+            || run.signature().isEmpty()
+            || other.run.signature().isEmpty();
+    Function<Outcome, List<Cause>> compared =
+        it ->
+            (isOnlyWorst ? it.worstCause() : it.causes())
+                .stream().map(Cause::withoutNumbers).toList();
     return shows(kind -> other.shows(kind::equals))
-        && (isNamed
-            ? Cause.overlap(worstCause(), other.worstCause())
-            : Cause.overlap(causes(), other.causes()));
+        && Cause.overlap(compared.apply(this), compared.apply(other));
   }
 
-  /** One bug of a replicated system breaks many rules, so only the worst one tells bugs apart. */
   private List<Cause> worstCause() {
     return symptom.stream()
         .<Cause>map(it -> new Cause.Named(it.cause().replace('_', ' ')))
         .toList();
   }
 
-  private List<Cause> causes() {
+  /** Returns all that was wrong or in doubt. */
+  public List<Cause> causes() {
     return signature().stream().map(Cause::parse).toList();
   }
 
@@ -151,18 +131,11 @@ public record Outcome(
     if (shows(Symptom.Kind.LOST_WORK::equals) != other.shows(Symptom.Kind.LOST_WORK::equals)) {
       return false; // A test says the same whether one job is lost or all jobs are stuck.
     }
-    List<String> errors = other.notes().lastingErrors();
-    List<String> own =
-        identities(FindingKey.failures(List.of(new FindingKey("here", signature()))));
-    return (errors.isEmpty()
-            || notes().lastingErrors().isEmpty()
-            || !Collections.disjoint(errors, notes().lastingErrors()))
-        && identities(new FindingKey("there", other.signature()).failures()).stream()
-            .allMatch(cause -> own.stream().anyMatch(it -> FindingKey.matches(it, cause)));
-  }
-
-  private static List<String> identities(List<String> lines) {
-    return lines.stream().map(Cause::parse).map(Cause::identity).toList();
+    List<String> own = notes().lastingErrors();
+    List<String> others = other.notes().lastingErrors();
+    boolean haveOtherErrors =
+        !own.isEmpty() && !others.isEmpty() && Collections.disjoint(own, others);
+    return !haveOtherErrors && Cause.cover(causes(), other.causes());
   }
 
   /** A point that a node reached just before or after an outage at no point struck it. */
@@ -175,8 +148,7 @@ public record Outcome(
 
   /** Returns the outcome of a run that has left no evidence but this sentence. */
   public static Outcome unclear(String reason) {
-    Run none = new Run("", "", List.of(), List.of(), List.of());
-    return new Outcome(Kind.DOUBT, Optional.empty(), "unclear", reason, none, 0, 0);
+    return new Outcome(Kind.DOUBT, Optional.empty(), new Run("", List.of()), 0, 0).because(reason);
   }
 
   public boolean is(Why why) {
@@ -190,27 +162,21 @@ public record Outcome(
 
   /** Returns the line of each {@link Cause} that was wrong or in doubt. */
   public List<String> signature() {
-    return run.signature().orElseGet(() -> List.of(symptom.map(this::line).orElse("unclear")));
+    return run.signature().orElseGet(() -> List.of(symptom.map(Outcome::line).orElse("unclear")));
   }
 
   /** The oldest saved searches have no lines, but only these words. */
-  private String line(Symptom only) {
+  private static String line(Symptom only) {
     String words = StableText.ofFailure(only.clause());
-    return words.isEmpty() ? text : text + ": " + words;
+    return words.isEmpty() ? only.label() : only.label() + ": " + words;
   }
 
   /** Returns the same outcome with another signature. */
   public Outcome signed(List<String> lines) {
+    List<String> signature = lines.stream().distinct().sorted().limit(MAX_LINES).toList();
     Run signed =
-        new Run(
-            run.folder(),
-            run.command(),
-            run.details(),
-            run.victims(),
-            run.leads(),
-            Optional.of(lines.stream().distinct().sorted().limit(MAX_LINES).toList()),
-            run.notes());
-    return new Outcome(kind, symptom, text, reason, signed, failures, backMillis, remark);
+        new Run(run.folder(), run.victims(), run.leads(), Optional.of(signature), run.notes());
+    return new Outcome(kind, symptom, signed, failures, backMillis, remark, quote);
   }
 
   /** Returns the same outcome, with the signature of another run of the same finding added. */
@@ -221,23 +187,19 @@ public record Outcome(
   /** Returns the same run, overruled. It has no symptom then. */
   public Outcome remarking(Remark other) {
     return new Outcome(
-        other.why().kind,
-        Optional.empty(),
-        text,
-        reason,
-        run,
-        failures,
-        backMillis,
-        Optional.of(other));
+        other.why().kind, Optional.empty(), run, failures, backMillis, Optional.of(other), quote);
   }
 
-  /** Returns the same outcome with another symptom, and the label of that. */
   public Outcome suspecting(Symptom other) {
-    return new Outcome(kind, Optional.of(other), other.label(), reason, run, failures, 0, remark);
+    return new Outcome(kind, Optional.of(other), run, failures, 0, remark, quote);
+  }
+
+  public Outcome quoting(Quote other) {
+    return new Outcome(kind, symptom, run, failures, backMillis, remark, other);
   }
 
   /** Returns the same outcome with another sentence of its run. */
-  public Outcome because(String other) {
-    return new Outcome(kind, symptom, text, other, run, failures, backMillis, remark);
+  public Outcome because(String headline) {
+    return quoting(quote.withHeadline(headline));
   }
 }

@@ -21,6 +21,11 @@ public record Remark(Why why, String subject, Optional<SeenFailure> failure) {
     JOB_ENDED(Outcome.Kind.IDLE),
     NO_HTTP(Outcome.Kind.IDLE),
     NO_DATA(Outcome.Kind.IDLE),
+    /** A new container began without the files of the old one, which voids what followed. */
+    NO_VOLUME(Outcome.Kind.IDLE),
+    /** No request came that an error of HTTP could have answered. */
+    NO_REQUEST(Outcome.Kind.IDLE),
+    NO_TRAFFIC(Outcome.Kind.IDLE),
     /** The tests say nothing about the service by passing. */
     UNSEEN(Outcome.Kind.IDLE),
     BLOCKED(Outcome.Kind.BLOCKED),

@@ -4,10 +4,8 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.os.point.PointPattern;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -38,7 +36,7 @@ public record Selection(List<String> only, List<String> skip) {
   }
 
   /** A pattern of points, such as {@code kill before sync *}; the fault may be empty. */
-  private record Place(String fault, PointPattern pattern) {
+  private record PointTerm(String fault, PointPattern pattern) {
     boolean matches(String kind, Point point) {
       return allows(kind) && pattern.matches(point.name());
     }
@@ -64,11 +62,11 @@ public record Selection(List<String> only, List<String> skip) {
     if (only.isEmpty() && skip.isEmpty()) {
       return true;
     }
-    List<Place> wanted = places(only);
+    List<PointTerm> wanted = pointTerms(only);
     return !skips(service, outage)
         && wants(service, outage.word())
         && (wanted.isEmpty() || wanted.stream().anyMatch(it -> it.matches(outage.word(), point)))
-        && places(skip).stream().noneMatch(it -> it.matches(outage.word(), point));
+        && pointTerms(skip).stream().noneMatch(it -> it.matches(outage.word(), point));
   }
 
   /**
@@ -119,48 +117,39 @@ public record Selection(List<String> only, List<String> skip) {
 
   /** Returns true if {@code --only} has a pattern for a point. */
   public boolean names(Point point) {
-    return places(only).stream().anyMatch(place -> place.pattern().matches(point.name()));
+    return pointTerms(only).stream().anyMatch(place -> place.pattern().matches(point.name()));
   }
 
-  /** Returns the patterns of {@code --only} that select no fault at some points of each service. */
-  public List<String> unmatched(Map<Service, List<Point>> points) {
+  /** An outage of a service that a search has covered, at a point or in its table. */
+  public record Strike(Service service, Outage outage, Optional<Point> point) {}
+
+  /**
+   * Returns the values of {@code --only} that stand for none of some strikes. Which faults fit a
+   * point is known only after it was seen, so the start of a search cannot refuse these.
+   */
+  public List<String> unmet(List<Strike> strikes, List<Service> services) {
     return only.stream()
-        .filter(word -> !places(List.of(word)).isEmpty())
-        .filter(word ->
-            points.keySet().stream()
-                .noneMatch(service ->
-                    points.get(service).stream()
-                        .anyMatch(point -> selects(place(word), service, point))))
+        .filter(word -> !new Selection(List.of(word), skip).isTakenBack(services))
+        .filter(word -> strikes.stream().noneMatch(it -> standsFor(word, it)))
         .toList();
   }
 
-  /** Returns the values of {@code --only} that ask for a fault at points which is none of these. */
-  public List<String> askingForOtherThan(Collection<Outage> outages) {
-    List<String> known = outages.stream().map(Outage::word).toList();
-    return only.stream()
-        .filter(word -> choosesPoints() && !faultOf(word).isEmpty())
-        .filter(word -> !known.contains(faultOf(word)) && !skip.contains(faultOf(word)))
-        .toList();
+  /** Returns true if {@code --only} names nothing that {@code --skip} leaves over. */
+  private boolean isTakenBack(List<Service> services) {
+    boolean hasBarePattern = pointTerms(only).stream().anyMatch(it -> it.fault().isEmpty());
+    return !hasBarePattern && demands(services).isEmpty();
   }
 
-  private static String faultOf(String word) {
-    return Stream.concat(
-            terms(List.of(word)).stream().map(Term::fault),
-            places(List.of(word)).stream().map(Place::fault))
-        .findFirst()
-        .orElse("");
-  }
-
-  private boolean selects(Place place, Service service, Point point) {
-    return place.pattern().matches(point.name())
-        && service.fits().stream()
-            .filter(outage -> outage.fits(point) && place.allows(outage.word()))
-            .anyMatch(outage -> includes(service, outage, point));
+  private static boolean standsFor(String word, Strike strike) {
+    String fault = strike.outage().word();
+    return terms(List.of(word)).stream().anyMatch(it -> it.matches(strike.service(), fault))
+        || pointTerms(List.of(word)).stream()
+            .anyMatch(it -> strike.point().filter(point -> it.matches(fault, point)).isPresent());
   }
 
   /** Returns true if {@code --only} asks for calls on files, or for errors of them. */
   public boolean namesFiles() {
-    return places(only).stream().anyMatch(place -> place.pattern().kind() == Point.Kind.FILE)
+    return pointTerms(only).stream().anyMatch(place -> place.pattern().kind() == Point.Kind.FILE)
         || Stream.of(Outage.values()).anyMatch(it -> it.error().isPresent() && names(it));
   }
 
@@ -171,7 +160,7 @@ public record Selection(List<String> only, List<String> skip) {
 
   /** Returns true if a fault of a service is chosen at the points that have the right names. */
   public boolean includesAtPoints(Service service, Outage outage) {
-    List<Place> wanted = places(only);
+    List<PointTerm> wanted = pointTerms(only);
     return hasPoints()
         && outage.isTriedAtPoints()
         && !skips(service, outage)
@@ -197,7 +186,7 @@ public record Selection(List<String> only, List<String> skip) {
                     term.matches(it.service(), it.outage().word())
                         && wants(it.service(), it.outage().word()));
     Stream<Predicate<Choice>> ofPlaces =
-        places(only).stream().map(place -> it -> place.fault().equals(it.outage().word()));
+        pointTerms(only).stream().map(place -> it -> place.fault().equals(it.outage().word()));
     return Stream.concat(ofTerms, ofPlaces)
         .map(isMeant -> all.stream().filter(isMeant).toList())
         .filter(choices -> !choices.isEmpty())
@@ -227,7 +216,7 @@ public record Selection(List<String> only, List<String> skip) {
 
   /** Returns true if {@code --only} asks for points, which leaves out the table. */
   public boolean choosesPoints() {
-    return only.contains(POINTS) || !places(only).isEmpty();
+    return only.contains(POINTS) || !pointTerms(only).isEmpty();
   }
 
   public boolean skips(Service service, Outage outage) {
@@ -292,18 +281,18 @@ public record Selection(List<String> only, List<String> skip) {
     return FAULTS.contains(word) ? new Term("", word) : new Term(word, "");
   }
 
-  private static List<Place> places(List<String> words) {
+  private static List<PointTerm> pointTerms(List<String> words) {
     return words.stream()
         .filter(word -> word.contains(" ") && !isStorm(word))
-        .map(Selection::place)
+        .map(Selection::pointTerm)
         .toList();
   }
 
-  private static Place place(String word) {
+  private static PointTerm pointTerm(String word) {
     String[] parts = word.split(BEFORE, 2);
     return parts.length == 2 && FAULTS.contains(parts[0])
-        ? new Place(parts[0], new PointPattern(KnownPoint.general(parts[1])))
-        : new Place("", new PointPattern(KnownPoint.general(word)));
+        ? new PointTerm(parts[0], new PointPattern(KnownPoint.general(parts[1])))
+        : new PointTerm("", new PointPattern(KnownPoint.general(word)));
   }
 
   /**
@@ -329,7 +318,7 @@ public record Selection(List<String> only, List<String> skip) {
       }
     }
     try {
-      var _ = places(words);
+      var _ = pointTerms(words);
     } catch (IllegalArgumentException e) {
       return Optional.of(option + ": " + e.getMessage() + ".");
     }

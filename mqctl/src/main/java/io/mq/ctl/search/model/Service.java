@@ -30,8 +30,7 @@ public record Service(
     return new Service(node, otherName, group, selector, isContainer, otherFits, isStock);
   }
 
-  /** Returns the name of one of its cells, as {@code --only} takes it. */
-  public String cell(Outage outage) {
-    return name + ":" + outage.word();
+  public Place.Cell cell(Outage outage) {
+    return new Place.Cell(name, outage);
   }
 }

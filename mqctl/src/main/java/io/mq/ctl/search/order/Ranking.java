@@ -7,6 +7,7 @@ import io.mq.ctl.os.disk.Loss;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.plan.Plan;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ record Ranking(Knowledge known, Plan plan) {
         plan.own()
             .filter(it -> it.point().isEmpty())
             .sorted(
-                Comparator.comparing((Attempt it) -> !it.follows().isEmpty())
+                Comparator.comparing((Attempt it) -> !it.key().isFirst())
                     .thenComparing(it -> !hitsDependency(it)));
     return Stream.of(plain, atPoints(true), atPoints(false)).flatMap(some -> some).toList();
   }
@@ -71,9 +72,8 @@ record Ranking(Knowledge known, Plan plan) {
   private Stream<Attempt> atPoints(boolean isFirstPass) {
     List<Slot> slots = new ArrayList<>();
     plan.own()
-        .filter(it -> it.follows().isEmpty() == isFirstPass)
-        .forEach(
-            it -> plan.catalog.get(it.point()).ifPresent(point -> slots.add(new Slot(it, point))));
+        .filter(it -> it.key().isFirst() == isFirstPass)
+        .forEach(it -> plan.catalog.of(it).ifPresent(point -> slots.add(new Slot(it, point))));
     // Rare points and large syncs go first, because ordinary tests say the least about them.
     Optional<KnownPoint> surest = plan.catalog.surestStake();
     slots.sort(
@@ -82,7 +82,7 @@ record Ranking(Knowledge known, Plan plan) {
             .thenComparingInt(it -> it.point().frequency()));
     // The kinds of faults take turns at the points, so that all begin in the first minutes.
     Map<List<Object>, Integer> lengths = new HashMap<>();
-    Map<String, Double> turns = new HashMap<>();
+    Map<AttemptId, Double> turns = new HashMap<>();
     for (Slot it : slots) {
       turns.put(it.attempt().key(), (lengths.merge(it.line(), 1, Integer::sum) - 0.5) / it.turns());
     }

@@ -5,8 +5,10 @@ import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.order.Lanes.Work;
 import io.mq.ctl.search.plan.Plan;
@@ -58,20 +60,20 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
             .filter(Task.Try.class::isInstance)
             .flatMap(it -> it.attempts().stream())
             .toList();
-    Set<String> keys = running.stream().map(Attempt::key).collect(Collectors.toSet());
+    Set<AttemptId> keys = running.stream().map(Attempt::key).collect(Collectors.toSet());
     Predicate<Attempt> isFree =
         it -> !keys.contains(it.key()) && !known.findings.suspects(it.key());
-    Set<String> struck = known.ledger.struckPoints();
-    Set<String> awaited =
+    Set<PointId> struck = known.ledger.struckPoints();
+    Set<PointId> awaited =
         running.stream()
-            .map(Attempt::point)
-            .filter(point -> known.layout.hasTests() && !point.isEmpty() && !struck.contains(point))
+            .flatMap(it -> it.point().stream())
+            .filter(point -> known.layout.hasTests() && !struck.contains(point))
             .collect(Collectors.toSet());
     List<Attempt> ready =
         ranking.attempts().stream()
             .filter(it -> known.isOpen(it) && plan.isDue(it) && isFree.test(it))
             // One trial is enough to learn that a point does not come again.
-            .filter(it -> !awaited.contains(it.point()))
+            .filter(it -> it.point().filter(awaited::contains).isEmpty())
             // What has missed its point once is likely to miss it again.
             .sorted(Comparator.comparing(it -> known.ledger.is(it.key(), State.MISSED)))
             .toList();
@@ -116,7 +118,7 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
         || known.ledger.tally(attempt.key()).filter(Tally::isDoubt).isPresent()) {
       return Urgency.FOLLOW_UP;
     }
-    if (attempt.share() == Share.EVERYDAY || (attempt.isStorm() && attempt.follows().isEmpty())) {
+    if (attempt.share() == Share.EVERYDAY || (attempt.isStorm() && attempt.key().isFirst())) {
       return Urgency.FIRST_ANSWER;
     }
     return ranking.hitsDependency(attempt) && attempt.isPlain() && known.pace().isSlowSuite()
@@ -143,7 +145,7 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
   }
 
   private boolean needsNewCluster(Attempt attempt) {
-    Optional<KnownPoint> point = plan.catalog.get(attempt.point());
+    Optional<KnownPoint> point = plan.catalog.of(attempt);
     return point.isPresent() && point.get().origin() == KnownPoint.Origin.NEW_CLUSTER;
   }
 
@@ -200,17 +202,17 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
   private Attempt unchecked(Attempt attempt) {
     int check = attempt.moves().size() - 1;
     boolean hasCheck = check > 0 && attempt.aimed() == check - 1;
-    return hasCheck && attempt.follows().isEmpty() && attempt.nodes().size() == 1
+    return hasCheck && attempt.key().isFirst() && attempt.nodes().size() == 1
         ? attempt.with(List.copyOf(attempt.moves().subList(0, check)))
         : attempt;
   }
 
   private boolean mayChain(Attempt attempt) {
     return isForRounds(attempt)
-        && attempt.follows().isEmpty()
+        && attempt.key().isFirst()
         && known.ledger.runs(attempt.key()) == 0
         && plan.catalog
-            .get(attempt.point())
+            .of(attempt)
             .filter(it -> it.occasion() == KnownPoint.Occasion.CATCHING_UP)
             // After the restarts before it, the node would have too little left to fetch.
             .filter(it -> !plan.catalog.surestStake().equals(Optional.of(it)))
@@ -223,13 +225,13 @@ record Rounds(Knowledge known, Plan plan, Lanes lanes, Ranking ranking) {
    * each as soon as the node has started again, and only the last is followed by a check.
    */
   private List<Attempt> chain(Attempt first, List<Attempt> ready) {
-    List<String> order = plan.catalog.all().stream().map(KnownPoint::key).toList();
+    List<PointId> order = plan.catalog.all().stream().map(KnownPoint::key).toList();
     List<Move> way = first.moves().subList(0, first.aimed());
     List<Attempt> links =
         ready.stream()
             .filter(it -> mayChain(it) && it.moves().subList(0, it.aimed()).equals(way))
             .limit(MAX_ROUND)
-            .sorted(Comparator.comparingInt(it -> order.indexOf(it.point())))
+            .sorted(Comparator.comparingInt(it -> order.indexOf(it.point().orElseThrow())))
             .toList();
     List<Attempt> chain = new ArrayList<>();
     for (Attempt link : links) {

@@ -7,15 +7,18 @@ import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.FaultVariant;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Service;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -44,12 +47,13 @@ record AtPoints(Knowledge known, Plan plan) {
 
   private record Slot(
       KnownPoint point, Outage outage, FaultVariant variant, List<String> victims, boolean isLead) {
-    String key() {
-      boolean isFirstForm = FaultVariant.of(outage).getFirst() == variant;
-      return point.key()
-          + "|"
-          + outage.word()
-          + (isFirstForm ? "" : "|" + variant.error().orElseThrow());
+    AttemptId key() {
+      boolean isFirstError = FaultVariant.of(outage).getFirst() == variant;
+      return new AttemptId(
+          new Place.AtPoint(point.key(), outage),
+          isFirstError ? Optional.empty() : variant.error(),
+          false,
+          1);
     }
 
     /** At a point that has no later occurrence, only a power loss can be harsher. */
@@ -103,14 +107,14 @@ record AtPoints(Knowledge known, Plan plan) {
   /** Returns true if a fault that fits a point, and is chosen, is left to a similar point. */
   boolean leavesOutFaults(KnownPoint point) {
     return outages(point).stream()
-        .filter(outage -> plan.attempt(point.key() + "|" + outage.word()).isEmpty())
+        .filter(outage -> plan.attempt(AttemptId.of(point.key(), outage)).isEmpty())
         .anyMatch(outage -> !usable(chosen(point, outage, false), outage).isEmpty());
   }
 
   private boolean wantsSecondPass(Slot slot) {
     return slot.hasSecondForm()
         && (plan.samples().wantsSecondPass(slot.point(), slot.outage())
-            || known.outdated.hasFailed(slot.key() + Attempt.SECOND));
+            || known.outdated.hasFailed(slot.key().inPass(2)));
   }
 
   private boolean wantsManyResets(KnownPoint point, Outage outage) {
@@ -126,13 +130,7 @@ record AtPoints(Knowledge known, Plan plan) {
   private Attempt leak(Slot slot) {
     Attempt first = attempt(slot, false);
     Move resets = first.moves().get(first.aimed()).times(POOL);
-    return new Attempt(
-        slot.key() + "|pool",
-        first.point(),
-        Share.LEAKS,
-        List.of(resets),
-        first.nodes(),
-        first.key());
+    return new Attempt(slot.key().asSeries(), Share.LEAKS, List.of(resets), first.nodes());
   }
 
   /**
@@ -227,12 +225,10 @@ record AtPoints(Knowledge known, Plan plan) {
                     Move.SAME,
                     0)));
     return new Attempt(
-        slot.key() + (isSecond ? Attempt.SECOND : ""),
-        point.key(),
+        slot.key().inPass(isSecond ? 2 : 1),
         share,
         List.copyOf(moves),
-        hitsAll || point.selector().equals(Move.OTHERS) ? known.targets() : nodes(point),
-        isSecond ? slot.key() : "");
+        hitsAll || point.selector().equals(Move.OTHERS) ? known.targets() : nodes(point));
   }
 
   /** A trial that a deep search has seen fail may have needed that start, also on a dependency. */
@@ -264,7 +260,8 @@ record AtPoints(Knowledge known, Plan plan) {
       victims =
           mayNeedRole
               ? victims
-              : List.of(victims.get(Math.floorMod(slot.key().hashCode(), victims.size())));
+              : List.of(
+                  victims.get(Math.floorMod(slot.key().toString().hashCode(), victims.size())));
       times = Math.clamp(2 * LATER_MILLIS / point.waitMillis(), 2, MAX_TIMES);
     }
     FaultVariant variant = isSecond ? secondVariant(slot) : slot.variant();

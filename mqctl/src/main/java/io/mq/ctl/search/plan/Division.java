@@ -33,7 +33,7 @@ record Division(Knowledge known, Plan plan) {
   Claim claim(Attempt attempt) {
     Shard shard = known.options.shard();
     boolean hasHistoryHere =
-        known.outdated.hasFailed(attempt) || known.ledger.tally(attempt.key()).isPresent();
+        known.outdated.hasFailed(attempt.key()) || known.ledger.tally(attempt.key()).isPresent();
     if (shard.isWhole() || hasHistoryHere) {
       return Claim.OWN;
     }
@@ -46,14 +46,15 @@ record Division(Knowledge known, Plan plan) {
     }
     if (attempt.point().isEmpty()) {
       boolean discoversPoints = attempt.share() != Share.SEQUENCES;
-      return discoversPoints ? Claim.OWN : dealt(attempt.key());
+      return discoversPoints ? Claim.OWN : dealt(attempt.key().toString());
     }
-    return atPoint(attempt, plan.catalog.get(attempt.point()).orElseThrow());
+    return atPoint(attempt, plan.catalog.of(attempt).orElseThrow());
   }
 
   private Claim atPoint(Attempt attempt, KnownPoint point) {
     boolean followsOwnTrial =
-        attempt.share() == Share.LEADS || known.ledger.tally(attempt.follows()).isPresent();
+        attempt.share() == Share.LEADS
+            || attempt.key().follows().flatMap(known.ledger::tally).isPresent();
     if (followsOwnTrial || !isReachedByAll(point)) {
       return Claim.OWN;
     }
@@ -61,10 +62,16 @@ record Division(Knowledge known, Plan plan) {
       // Each shard may choose another of the similar points, so the name must be that of them all.
       return dealt(point.nodes() + " " + point.point().kind() + " " + attempt.outage().word());
     }
-    if (dealt(point.key()) == Claim.OWN) {
+    // A server spends most of a search at a handful of points of its ordinary work, which are too
+    // few to divide evenly. Any other point stays with one shard, which decides when to give it up.
+    boolean isSplit = !known.layout.hasTests() && point.origin() == KnownPoint.Origin.WORK;
+    if (dealt((isSplit ? attempt.key().inPass(1) : point.key()).toString()) == Claim.OWN) {
       return Claim.OWN;
     }
-    return point.count() < COMMON_COUNT ? Claim.UNLESS_COMMON : Claim.FOREIGN;
+    // A node catches up once in an outage, so there a count says nothing.
+    boolean isRoutine =
+        point.occasion() == KnownPoint.Occasion.CATCHING_UP && plan.catalog.comesAtWork(point);
+    return isRoutine || point.count() >= COMMON_COUNT ? Claim.FOREIGN : Claim.UNLESS_COMMON;
   }
 
   /** Returns true if each shard goes the way on which this one has found a point. */

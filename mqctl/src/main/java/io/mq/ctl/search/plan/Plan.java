@@ -6,20 +6,27 @@ import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.judge.Trust;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Place;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Result;
+import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What must be tried before a search can say OK. */
@@ -28,13 +35,13 @@ public final class Plan implements Judge.Intent {
   private final Knowledge known;
 
   /** These follow from what is known, and are computed again after {@link #changed}. */
-  private final Map<String, Attempt> attempts = new LinkedHashMap<>();
+  private final Map<AttemptId, Attempt> attempts = new LinkedHashMap<>();
 
   private final Map<String, List<Attempt>> cells = new HashMap<>();
   private final Map<String, Boolean> usable = new HashMap<>();
   private Samples samples;
 
-  public Plan(Knowledge known, PointCatalog.Saved points) {
+  public Plan(Knowledge known, PointCatalog.Conclusions points) {
     this.known = known;
     catalog = new PointCatalog(points, known.layout, maySkipFiles());
     changed();
@@ -86,11 +93,12 @@ public final class Plan implements Judge.Intent {
 
   /** Returns true unless an attempt has to wait for its first pass, in this shard. */
   public boolean isDue(Attempt attempt) {
-    return known.isDue(attempt) || attempt(attempt.follows()).filter(it -> !isOwn(it)).isPresent();
+    return known.isDue(attempt)
+        || attempt.key().follows().flatMap(this::attempt).filter(it -> !isOwn(it)).isPresent();
   }
 
   @Override
-  public Optional<Attempt> attempt(String key) {
+  public Optional<Attempt> attempt(AttemptId key) {
     return Optional.ofNullable(attempts.get(key));
   }
 
@@ -165,19 +173,46 @@ public final class Plan implements Judge.Intent {
    * they strike at an arbitrary moment.
    */
   public List<Outage> notAimed() {
+    return failingAnyway().map(Selection.Strike::outage).distinct().sorted().toList();
+  }
+
+  private Stream<Selection.Strike> failingAnyway() {
+    return chosenAtPoints((point, outage) ->
+        new AtPoints(known, this)
+            .chosen(point, outage, false).stream()
+                .allMatch(node -> plain(node, outage).stream().anyMatch(known::alwaysFails)));
+  }
+
+  /**
+   * Returns the chosen faults at points that have struck, or whose result is known without that.
+   */
+  public Stream<Selection.Strike> settledAtPoints() {
+    Set<Place> struck =
+        known.ledger.all().stream()
+            .filter(it -> it.state().hasStruck())
+            .map(it -> it.attempt().place())
+            .collect(Collectors.toCollection(HashSet::new));
+    known.findings.all().forEach(it -> struck.add(known.findings.place(it)));
+    return Stream.concat(
+        failingAnyway(),
+        chosenAtPoints((point, outage) -> struck.contains(new Place.AtPoint(point.key(), outage))));
+  }
+
+  private Stream<Selection.Strike> chosenAtPoints(BiPredicate<KnownPoint, Outage> test) {
     AtPoints aimed = new AtPoints(known, this);
-    Set<Outage> outages = EnumSet.noneOf(Outage.class);
+    List<Selection.Strike> strikes = new ArrayList<>();
     for (KnownPoint point : catalog.all()) {
       for (Outage outage : aimed.outages(point)) {
-        List<String> nodes = aimed.chosen(point, outage, false);
-        if (!nodes.isEmpty()
-            && nodes.stream()
-                .allMatch(node -> plain(node, outage).stream().anyMatch(known::alwaysFails))) {
-          outages.add(outage);
+        if (test.test(point, outage)) {
+          for (String node : aimed.chosen(point, outage, false)) {
+            strikes.add(
+                new Selection.Strike(
+                    known.layout.service(node), outage, Optional.of(point.point())));
+          }
         }
       }
     }
-    return List.copyOf(outages);
+    return strikes.stream();
   }
 
   /** Returns true if the table has such a cell. */
@@ -230,15 +265,15 @@ public final class Plan implements Judge.Intent {
         || !known.baseline.seeksPoints()) {
       return List.of();
     }
-    Set<String> done = catalog.keysAtWork(run);
-    done.add(waiter.point());
+    Set<PointId> done = catalog.keysAtWork(run);
+    waiter.point().ifPresent(done::add);
     // Without supervisors, no call on a file is seen.
     boolean seesFiles = prefersSupervisors();
     return attempts()
-        .filter(it -> it.aimed() == 0 && it.follows().isEmpty() && known.isOpen(it))
+        .filter(it -> it.aimed() == 0 && it.key().isFirst() && known.isOpen(it))
         .filter(it -> it.aim().withinMillis() <= waiter.aim().withinMillis())
-        .filter(it -> seesFiles || !catalog.get(it.point()).orElseThrow().isOfFile())
-        .filter(it -> done.add(it.point()))
+        .filter(it -> seesFiles || !catalog.of(it).orElseThrow().isOfFile())
+        .filter(it -> done.add(it.point().orElseThrow()))
         .toList();
   }
 

@@ -15,6 +15,7 @@ import io.mq.ctl.search.model.KnownPoint.Origin;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Service;
 import java.util.ArrayList;
@@ -51,38 +52,40 @@ public final class PointCatalog {
   private static final long BURST_MILLIS = 100;
 
   /**
-   * The saved form.
+   * What it knows between two calls.
    *
    * @param folded the keys of the calls of loops, each with that of the point that stands for them
    */
-  public record Saved(List<KnownPoint> points, Map<String, String> folded, boolean isCutOff) {}
+  public record Conclusions(
+      List<KnownPoint> points, Map<PointId, PointId> folded, boolean isCutOff) {}
 
   private final Layout layout;
 
   /** Whether the plan takes only some files of a crowded kind; see {@link Samples}. */
   private final boolean samplesFiles;
 
-  private final Map<String, KnownPoint> points = new LinkedHashMap<>();
+  private final Map<PointId, KnownPoint> points = new LinkedHashMap<>();
 
-  private final Map<String, String> folded;
+  private final Map<PointId, PointId> folded;
   private boolean isCutOff;
 
-  PointCatalog(Saved saved, Layout layout, boolean samplesFiles) {
+  PointCatalog(Conclusions earlier, Layout layout, boolean samplesFiles) {
     this.layout = layout;
     this.samplesFiles = samplesFiles;
 
-    saved.points().forEach(point -> points.put(point.key(), point));
-    folded = new HashMap<>(saved.folded());
+    earlier.points().forEach(point -> points.put(point.key(), point));
+    folded = new HashMap<>(earlier.folded());
     // An earlier call may have dropped files that this one wants to try.
-    isCutOff = saved.isCutOff() || (!samplesFiles && points.size() >= Points.MAX_OF_KIND);
+    isCutOff = earlier.isCutOff() || (!samplesFiles && points.size() >= Points.MAX_OF_KIND);
   }
 
-  public Saved saved() {
-    return new Saved(List.copyOf(points.values()), new TreeMap<>(folded), isCutOff);
+  public Conclusions conclusions() {
+    return new Conclusions(List.copyOf(points.values()), new TreeMap<>(folded), isCutOff);
   }
 
-  public Optional<KnownPoint> get(String key) {
-    return Optional.ofNullable(points.get(key));
+  /** Returns the point at which an attempt strikes, if it has one. */
+  public Optional<KnownPoint> of(Attempt attempt) {
+    return attempt.point().map(points::get);
   }
 
   public Collection<KnownPoint> all() {
@@ -111,8 +114,8 @@ public final class PointCatalog {
    *
    * @param misjudged receives the keys of points that need another way, or a far longer wait
    */
-  public void addBaseline(Result run, Consumer<String> misjudged) {
-    Set<String> recurring = new HashSet<>();
+  public void addBaseline(Result run, Consumer<PointId> misjudged) {
+    Set<PointId> recurring = new HashSet<>();
     for (PointReached each : reached(run)) {
       if (each.point().isOfStart()) {
         continue; // A restart has to bring it.
@@ -152,7 +155,7 @@ public final class PointCatalog {
   }
 
   /** Returns the keys of the points that a run without faults has reached. */
-  Set<String> keysAtWork(Result run) {
+  Set<PointId> keysAtWork(Result run) {
     return reached(run).stream()
         .map(it -> atWork(it, 0).key())
         .collect(Collectors.toCollection(HashSet::new));
@@ -282,8 +285,9 @@ public final class PointCatalog {
 
   /** Returns true if ordinary work makes the same call as a point. */
   boolean comesAtWork(KnownPoint point) {
-    String key = point.service() + ":" + point.point().name();
-    return get(key).filter(it -> it.origin() == Origin.WORK).isPresent();
+    KnownPoint usual =
+        points.get(new PointId(point.service(), point.point().name(), PointId.Stage.WORK));
+    return usual != null && usual.origin() == Origin.WORK;
   }
 
   private static long lastsAtLeast(Move move) {
@@ -323,7 +327,7 @@ public final class PointCatalog {
     if (point.point().kind() == Point.Kind.LOG) {
       return; // No fault is tried at a line of a log.
     }
-    String key = point.key();
+    PointId key = point.key();
     KnownPoint old = points.get(key);
     if (old != null) {
       points.put(key, isBetterWay(point, old) ? point.plus(old) : old.plus(point));

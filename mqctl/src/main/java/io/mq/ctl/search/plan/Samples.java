@@ -5,10 +5,11 @@ import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.judge.Ledger;
-import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.FaultVariant;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
+import io.mq.ctl.search.model.PointId;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -50,13 +51,13 @@ final class Samples {
   private final boolean isCostly;
 
   /** By the key of each point of a crowded kind, all points of that kind, the best first. */
-  private final Map<String, List<KnownPoint>> crowds = new HashMap<>();
+  private final Map<PointId, List<KnownPoint>> crowds = new HashMap<>();
 
   /** The same for each file of a service that fills a tree, with all its files. */
-  private final Map<String, List<KnownPoint>> trees = new HashMap<>();
+  private final Map<PointId, List<KnownPoint>> trees = new HashMap<>();
 
   /** The point that was chosen for a group and an outage. It stays once it has had a trial. */
-  private final Map<List<Object>, String> choices = new HashMap<>();
+  private final Map<List<Object>, Optional<PointId>> choices = new HashMap<>();
 
   Samples(Knowledge known, PointCatalog catalog) {
     this.known = known;
@@ -92,7 +93,7 @@ final class Samples {
         .isPresent();
   }
 
-  private static void index(Map<String, List<KnownPoint>> map, List<KnownPoint> group) {
+  private static void index(Map<PointId, List<KnownPoint>> map, List<KnownPoint> group) {
     group.forEach(it -> map.put(it.key(), group));
   }
 
@@ -208,11 +209,11 @@ final class Samples {
     return !point.isOfFile()
         && !known.ledger.struckPoints().contains(point.key())
         && Stream.of(outage, Outage.KILL, Outage.RESET)
-            .anyMatch(it -> known.ledger.is(point.key() + "|" + it.word(), Ledger.State.MISSED));
+            .anyMatch(it -> known.ledger.is(AttemptId.of(point.key(), it), Ledger.State.MISSED));
   }
 
   /** Returns true if a point is the one of its group at which an outage is tried. */
-  private boolean stands(KnownPoint point, Outage outage, Map<String, List<KnownPoint>> groups) {
+  private boolean stands(KnownPoint point, Outage outage, Map<PointId, List<KnownPoint>> groups) {
     List<KnownPoint> group = groups.getOrDefault(point.key(), List.of(point));
     return choices
         .computeIfAbsent(
@@ -223,13 +224,11 @@ final class Samples {
                     .min(
                         Comparator.comparing((KnownPoint it) -> isLostMessage(it, outage))
                             .thenComparing(
-                                it -> known.ledger.runs(it.key() + "|" + outage.word()) == 0)
+                                it -> known.ledger.runs(AttemptId.of(it.key(), outage)) == 0)
                             // Of shards, each has run the second pass at a choice of its own.
                             .thenComparing(it ->
-                                known.ledger.runs(it.key() + "|" + outage.word() + Attempt.SECOND)
-                                    == 0))
-                    .map(KnownPoint::key)
-                    .orElse(""))
-        .equals(point.key());
+                                known.ledger.runs(AttemptId.of(it.key(), outage).inPass(2)) == 0))
+                    .map(KnownPoint::key))
+        .equals(Optional.of(point.key()));
   }
 }

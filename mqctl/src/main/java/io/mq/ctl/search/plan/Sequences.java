@@ -5,9 +5,11 @@ import io.mq.ctl.chaos.faults.OutagePart.Open;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.KnownPoint.Origin;
 import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Selection;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,10 +62,10 @@ record Sequences(Knowledge known, Plan plan) {
   private Stream<List<Move>> failed(List<Move> start, List<Move> outages) {
     return outages.stream()
         .map(next -> Stream.concat(start.stream(), Stream.of(next)).toList())
-        .filter(moves -> known.outdated.hasFailedAny(key(Share.SEQUENCES, moves)))
+        .filter(moves -> known.outdated.hasFailedAfter(place(Share.SEQUENCES, moves)))
         .flatMap(moves ->
             Stream.concat(
-                known.outdated.hasFailed(key(Share.SEQUENCES, moves))
+                known.outdated.hasFailed(AttemptId.of(place(Share.SEQUENCES, moves)))
                     ? Stream.of(moves)
                     : Stream.empty(),
                 failed(moves, outages)));
@@ -194,10 +196,10 @@ record Sequences(Knowledge known, Plan plan) {
   }
 
   private static Attempt attempt(Share share, List<Move> moves, List<String> nodes) {
-    return new Attempt(key(share, moves), "", share, moves, nodes, "");
+    return new Attempt(AttemptId.of(place(share, moves)), share, moves, nodes);
   }
 
-  private static String key(Share share, List<Move> moves) {
-    return Attempt.sequence(share, moves, it -> it);
+  private static Place.Sequence place(Share share, List<Move> moves) {
+    return Place.Sequence.of(share != Share.RECOVERY, moves, it -> it);
   }
 }

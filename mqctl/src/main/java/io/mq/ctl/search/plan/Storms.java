@@ -10,7 +10,9 @@ import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Move;
+import io.mq.ctl.search.model.Place;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -86,14 +88,12 @@ record Storms(Knowledge known) {
   }
 
   private Attempt attempt(Move.Storm storm, int pass, long millis) {
-    String name = storm.situation().storm();
+
     return new Attempt(
-        name + Attempt.SECOND.repeat((int) storm.variant() - 1),
-        "",
+        AttemptId.of(new Place.Storm(storm.situation())).inPass((int) storm.variant()),
         pass < PASS_MILLIS.size() - 1 ? Attempt.Share.STORMS : Attempt.Share.LONG_STORMS,
         List.of(Move.of(storm, millis)),
-        known.targets(),
-        pass == 0 ? "" : name);
+        known.targets());
   }
 
   private boolean isWanted(Situation situation) {

@@ -6,9 +6,11 @@ import io.mq.ctl.chaos.faults.OutagePart.Returns;
 import io.mq.ctl.search.judge.Knowledge;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.model.Topology;
 import java.util.Comparator;
@@ -75,8 +77,7 @@ record WholeServices(Knowledge known, Plan plan) {
   }
 
   private static Attempt second(Attempt first, Share share, Move move) {
-    return new Attempt(
-        first.key() + Attempt.SECOND, "", share, List.of(move), first.nodes(), first.key());
+    return new Attempt(first.key().inPass(2), share, List.of(move), first.nodes());
   }
 
   List<Attempt> firstForms(Service service, Outage outage) {
@@ -84,7 +85,7 @@ record WholeServices(Knowledge known, Plan plan) {
     boolean shares =
         twins.size() > 1
             && twins.stream().allMatch(each -> known.options.selection().isLikeOthers(each, outage))
-            && known.ledger.tally(service.cell(outage)).isEmpty();
+            && known.ledger.tally(AttemptId.of(service.cell(outage))).isEmpty();
     if (!shares) {
       return List.of(own(service, outage));
     }
@@ -95,7 +96,7 @@ record WholeServices(Knowledge known, Plan plan) {
     // A leader that is away is replaced within seconds, and spends the rest of a long outage like a
     // follower. Its return is tried by the short outages and the sequences. The follower's outage
     // is the harder one, since no election gives its peers a new start.
-    String ofLeader = "leader:" + outage.word();
+    AttemptId ofLeader = AttemptId.of(new Place.Cell("leader", outage));
     boolean sparesLeader =
         outage.has(Lasts.OVER_A_MINUTE)
             && !known.options.isDeep()
@@ -103,7 +104,7 @@ record WholeServices(Knowledge known, Plan plan) {
             && !known.outdated.hasFailed(ofLeader);
     return Stream.of("leader", "follower")
         .skip(sparesLeader ? 1 : 0)
-        .map(role -> attempt(role + ":" + outage.word(), outage, role, twins))
+        .map(role -> attempt(new Place.Cell(role, outage), role, twins))
         .toList();
   }
 
@@ -121,10 +122,11 @@ record WholeServices(Knowledge known, Plan plan) {
   }
 
   private Attempt own(Service service, Outage outage) {
-    return attempt(service.cell(outage), outage, service.selector(), List.of(service));
+    return attempt(service.cell(outage), service.selector(), List.of(service));
   }
 
-  private Attempt attempt(String key, Outage outage, String selector, List<Service> victims) {
+  private Attempt attempt(Place.Cell cell, String selector, List<Service> victims) {
+    Outage outage = cell.outage();
     Pace pace = known.pace();
     boolean isLong = outage.has(Lasts.OVER_A_MINUTE);
     long forMillis = isLong ? known.options.longMillis() : pace.forMillis();
@@ -139,6 +141,6 @@ record WholeServices(Knowledge known, Plan plan) {
       share = Share.EVERYDAY;
     }
     return new Attempt(
-        key, "", share, List.of(move), victims.stream().map(Service::node).toList(), "");
+        AttemptId.of(cell), share, List.of(move), victims.stream().map(Service::node).toList());
   }
 }

@@ -68,6 +68,8 @@ public final class EntryJson {
         yield fields;
       }
       case Entry.Inherited it -> typed("inherited", it);
+      case Entry.Converted it ->
+          Json.object(TYPE, "converted", "state", it.state(), "layout", layout(it.layout()));
       case Entry.OfShard(List<Entry> entries) ->
           Json.object(TYPE, "shard", "entries", entries.stream().map(EntryJson::write).toList());
       case Entry.Ran run -> typed(type(run.job().task()), run);
@@ -110,6 +112,7 @@ public final class EntryJson {
               json.object("options").as(Options.class),
               json.all("accepted", AcceptedEntry.class));
       case "inherited" -> json.as(Entry.Inherited.class);
+      case "converted" -> OldSearch.convert(json.object("state"), layout(json.object("layout")));
       case "shard" -> {
         List<Entry> entries = new ArrayList<>();
         for (JsonObject each : json.objects("entries")) {

@@ -10,15 +10,17 @@ import io.mq.ctl.search.judge.ParallelSafety;
 import io.mq.ctl.search.judge.Proof;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.judge.Trust;
-import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.loop.Conclusions;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Attempt.Share;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.FaultVariant;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Outcome;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Quote;
 import io.mq.ctl.search.model.Recipe;
 import io.mq.ctl.search.model.Service;
 import io.mq.ctl.search.plan.PointCatalog;
@@ -52,7 +54,7 @@ final class FirstFormat {
   private final Optional<Pace> pace;
   private final List<Tally> tallies = new ArrayList<>();
   private final List<Suspicion> findings = new ArrayList<>();
-  private final Map<String, Trust.Runs> trust = new TreeMap<>();
+  private final Map<AttemptId, Trust.Runs> trust = new TreeMap<>();
   private long slowestMillis;
 
   private FirstFormat(JsonObject json, Layout layout) throws JsonException {
@@ -62,11 +64,11 @@ final class FirstFormat {
     pace = table.optional("pace", Pace.class);
   }
 
-  static Saved read(JsonObject json, Layout layout) throws JsonException {
+  static Conclusions read(JsonObject json, Layout layout) throws JsonException {
     return new FirstFormat(json, layout).read();
   }
 
-  private Saved read() throws JsonException {
+  private Conclusions read() throws JsonException {
     for (JsonObject cell : table.objects("cells")) {
       readCell(cell);
     }
@@ -83,7 +85,7 @@ final class FirstFormat {
     for (String cell : rest.object("plain").fields().keySet()) {
       JsonObject runs = rest.object("plain").object(cell);
       long good = runs.number("runs") - runs.number("badRuns");
-      trust.put(cell, changed(runs, "count", good).as(Trust.Runs.class));
+      trust.put(AttemptId.parse(cell), changed(runs, "count", good).as(Trust.Runs.class));
     }
     for (JsonObject result : rest.objects("results")) {
       readResult(result);
@@ -91,31 +93,31 @@ final class FirstFormat {
     for (JsonObject finding : rest.objects("findings")) {
       readFinding(finding, rest.number("controlledMillis"));
     }
-    return new Saved(
+    return new Conclusions(
         baseline(rest),
         ParallelSafety.Answer.UNKNOWN,
-        new PointCatalog.Saved(known, Map.of(), rest.object("catalog").truth("isCutOff", false)),
+        new PointCatalog.Conclusions(
+            known, Map.of(), rest.object("catalog").truth("isCutOff", false)),
         tallies,
-        new Trust.Saved(trust, List.of(), rest.truth("toleratesDiskErrors", false)),
-        Saved.START.oddities(),
+        new Trust.Conclusions(trust, List.of(), rest.truth("toleratesDiskErrors", false)),
+        Conclusions.START.oddities(),
         findings,
         slowestMillis,
         Map.of(),
         Optional.empty(),
-        List.of(),
-        Saved.START.observations(),
-        0,
+        Conclusions.START.observations(),
+        findings.size(),
         Map.of());
   }
 
-  private Baseline.Saved baseline(JsonObject rest) throws JsonException {
+  private Baseline.Conclusions baseline(JsonObject rest) throws JsonException {
     Optional<Outcome> obstacle =
         table.has("obstacle")
             ? Optional.of(outcome(table.object("obstacle"), List.of()))
             : Optional.empty();
     // That release learnt its points only after the table.
     long calmMillis = points.isPresent() ? rest.number("calmMillis") : 4_000;
-    return Baseline.Saved.of(pace, calmMillis, obstacle);
+    return Baseline.Conclusions.of(pace, calmMillis, obstacle);
   }
 
   private void readCell(JsonObject cell) throws JsonException {
@@ -132,20 +134,19 @@ final class FirstFormat {
     Outage outage = cell.as(Named.class).outage();
     Outcome outcome = outcome(old, List.of(service.node()));
     boolean isGood = outcome.kind() == Outcome.Kind.BACK || outcome.kind() == Outcome.Kind.IDLE;
-    String key = service.cell(outage);
+    AttemptId key = AttemptId.of(service.cell(outage));
     State state = isGood ? State.PASSED : State.UNCLEAR;
     boolean isFinal = outcome.symptom().isEmpty();
     tallies.add(
         new Tally(
-            key, "", outage, state, 1, isFinal, Optional.of(outcome), cell.number("spentMillis")));
+            key, outage, state, 1, isFinal, Optional.of(outcome), cell.number("spentMillis")));
     if (isGood) {
       trust.put(key, changed(old, "count", 1L).as(Trust.Runs.class));
       slowestMillis = Math.max(slowestMillis, outcome.backMillis());
     } else if (!isFinal) {
       Pace times = pace.orElseThrow(() -> table.wrong("pace", "an object"));
       Move move = Move.ofCell(times.atMillis(), outage, service.selector(), times.forMillis());
-      Attempt attempt =
-          new Attempt(key, "", Share.TABLE, List.of(move), List.of(service.node()), "");
+      Attempt attempt = new Attempt(key, Share.TABLE, List.of(move), List.of(service.node()));
       long controlledMillis = 0;
       for (JsonObject control : table.objects("controls")) {
         boolean fits = control.truth("isSupervised", false) == outage.has(Returns.WITH_ONLY_SYNCED);
@@ -162,9 +163,7 @@ final class FirstFormat {
         old.state() == State.UNCLEAR
             ? Optional.of(Outcome.unclear(result.text("reason")))
             : Optional.empty();
-    tallies.add(
-        new Tally(
-            old.attempt(), old.point(), old.outage(), old.state(), old.runs(), isFinal, doubt, 0));
+    tallies.add(new Tally(old.attempt(), old.outage(), old.state(), old.runs(), isFinal, doubt, 0));
   }
 
   private void readFinding(JsonObject finding, long controlledMillis) throws JsonException {
@@ -174,7 +173,7 @@ final class FirstFormat {
       moves.add(move.as(Move.class));
     }
     Attempt attempt =
-        new Attempt("finding " + (findings.size() + 1), "", Share.WORK, moves, nodes, "");
+        new Attempt(AttemptId.parse("finding " + (findings.size() + 1)), Share.WORK, moves, nodes);
     Optional<List<String>> fragile = Optional.empty();
     if (finding.has("fragile")) {
       fragile =
@@ -223,7 +222,8 @@ final class FirstFormat {
                 isProven,
                 Optional.empty()),
             repeats == 0 ? tries : 0,
-            old.texts("also").size() > 1 ? old.texts("also") : List.of()));
+            old.texts("also").size() > 1 ? old.texts("also") : List.of(),
+            List.of()));
   }
 
   private static Outcome outcome(JsonObject old, List<String> victims) throws JsonException {
@@ -248,12 +248,11 @@ final class FirstFormat {
           default -> symptom.isPresent() ? Outcome.Kind.FAILED : Outcome.Kind.DOUBT;
         },
         symptom.map(it -> new Symptom(it, text, text, reason, Optional.empty(), millis)),
-        text,
-        reason,
-        new Outcome.Run(
-            old.text("folder"), old.text("command"), old.texts("details"), victims, List.of()),
+        new Outcome.Run(old.text("folder"), victims),
         old.number("failures"),
-        symptom.isPresent() ? 0 : millis);
+        symptom.isPresent() ? 0 : millis,
+        OldOutcomes.whyIdle(text, reason),
+        new Quote(reason, old.text("command"), old.texts("details"), old.texts("details")));
   }
 
   /** That release saved only the words of the table. */

@@ -2,10 +2,13 @@ package io.mq.ctl.search.store;
 
 import io.mq.ctl.os.point.MessageName;
 import io.mq.ctl.search.judge.Baseline;
-import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.loop.Conclusions;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.KnownPoint;
+import io.mq.ctl.search.model.PointId;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -21,14 +24,15 @@ final class MergedPoints {
    * Returns a saved search with all its results. If it has such points, it needs another run
    * without faults, which finds today's names, and repeats the trials that have passed there.
    */
-  static Saved reopen(JsonObject search) throws JsonException {
-    Set<String> merged =
-        search.as(Saved.class).catalog().points().stream()
+  static Conclusions reopen(JsonObject search) throws JsonException {
+    Set<PointId> merged =
+        search.as(Conclusions.class).catalog().points().stream()
             .filter(it -> mayBeMerged(it.point().name()))
             .map(KnownPoint::key)
             .collect(Collectors.toSet());
     for (JsonObject tally : search.objects("tallies")) {
-      if (merged.contains(tally.text("point")) && tally.text("state").equals("PASSED")) {
+      Optional<PointId> point = AttemptId.parse(tally.text("attempt")).point();
+      if (point.filter(merged::contains).isPresent() && tally.text("state").equals("PASSED")) {
         tally.fields().put("isFinal", false);
       }
     }
@@ -36,7 +40,7 @@ final class MergedPoints {
     if (!merged.isEmpty() && calm.number("nextMillis") == 0) {
       calm.fields().put("nextMillis", Baseline.MINUTE_MILLIS);
     }
-    return search.as(Saved.class);
+    return search.as(Conclusions.class);
   }
 
   /** A message without a command may have run a statement that has a name today. */

@@ -1,10 +1,12 @@
 package io.mq.ctl.search.store;
 
 import io.mq.ctl.chaos.store.RunFolder;
-import io.mq.ctl.search.loop.Saved;
-import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.loop.Entry;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outdated;
+import io.mq.ctl.search.model.Place;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.support.LocalFiles;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
@@ -18,71 +20,86 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Converts the state of a search that a release up to 0.12.0 has saved into today's form. */
 final class OldSearch {
 
-  private static final Pattern KEY_AT_POINT =
-      Pattern.compile("^[^: ]*:(?<point>.*?)([|]start|[|]long)?[|](?<outage>[a-z-]+)([|].*)?$");
-
-  /** The format of 0.12.0, which differs from today's only in its moves and the names of points. */
+  /** The format of 0.12.0. */
   private static final int OF_0_12 = 4;
 
   private OldSearch() {}
 
-  /** Reads the state in a folder. The files of format 1 have no number, and none has format 2. */
-  static Saved read(String text, Path folder, Layout layout) throws JsonException {
+  /** Reads the state in a folder. */
+  static Entry.Converted read(String text, Path folder, Layout layout) throws JsonException {
     JsonObject state = Json.parse(text);
     if (!state.has("salt")) {
       // Releases up to 0.7 put the values of variables into the commands.
       String start = Json.write(Fingerprint.assignments(recorded(folder)) + "mqctl ");
       state = Json.parse(text.replace(start.substring(1, start.length() - 1), "mqctl "));
     }
+    // The head of the search has these from now on, and with a salt.
+    state.fields().remove("inputs");
+    return convert(state, layout);
+  }
+
+  /** Converts a state, and leaves it as it is. */
+  static Entry.Converted convert(JsonObject state, Layout layout) throws JsonException {
+    JsonObject search = inTodaysForm(Json.parse(Json.write(state.fields())), layout);
+    return new Entry.Converted(state.fields(), layout, MergedPoints.reopen(search));
+  }
+
+  /** The files of format 1 have no number, and none has format 2. */
+  private static JsonObject inTodaysForm(JsonObject state, Layout layout) throws JsonException {
     if (!state.has("format")) {
-      return MergedPoints.reopen(
-          Json.parse(Json.write(Json.fields(FirstFormat.read(state, layout)))));
+      return Json.parse(Json.write(Json.fields(FirstFormat.read(state, layout))));
     }
     JsonObject search = state.object("search");
     OldMoves.convertAll(search.fields(), layout);
-    if (state.number("format") == OF_0_12) {
-      return MergedPoints.reopen(search);
+    if (state.number("format") < OF_0_12) {
+      search.fields().putIfAbsent("observations", new LinkedHashMap<>());
+      convertOddities(search.object("oddities"));
     }
-    search.fields().putIfAbsent("observations", Map.of());
-    addNotes(search.fields());
-    convertOddities(search.object("oddities"));
+    OldOutcomes.convertAll(search);
     if (search.has("outdated")) {
-      addPlaces(search.object("outdated"));
+      convertOutdated(search.object("outdated"));
     }
-    return MergedPoints.reopen(search);
+    return search;
   }
 
-  /** Of the attempts that had failed before a change, only the keys were saved. */
-  private static void addPlaces(JsonObject outdated) throws JsonException {
-    Map<String, String> places = new TreeMap<>();
-    for (String key : outdated.as(Outdated.class).failed()) {
-      places.put(
+  /** One map had the ranks of attempts and of points, and a negative one for a failure. */
+  private static void convertOutdated(JsonObject outdated) throws JsonException {
+    JsonObject all = outdated.object("ranks");
+    JsonObject names =
+        outdated.has("places") ? outdated.object("places") : new JsonObject(Map.of());
+    List<AttemptId> failures =
+        all.fields().keySet().stream()
+            .filter(key -> all.number(key, 0) < 0)
+            .map(AttemptId::parse)
+            .toList();
+    Map<AttemptId, Place> failed = new TreeMap<>();
+    for (AttemptId key : failures) {
+      // An attempt that has only led up to a finding was saved with the name of that finding.
+      String name = names.text(key.toString(), "");
+      failed.put(
           key,
-          KEY_AT_POINT.matcher(Attempt.firstKey(key)).replaceFirst("${outage} before ${point}"));
+          Stream.concat(Stream.of(key), failures.stream())
+              .map(AttemptId::place)
+              .filter(it -> it.name().equals(name))
+              .findFirst()
+              .orElse(key.place()));
     }
-    outdated.fields().put("places", places);
-  }
-
-  /** Up to 0.8.0, the run of an outcome had no notes. Outcomes lie in many parts of the state. */
-  private static void addNotes(Object json) throws JsonException {
-    if (json instanceof List<?> list) {
-      for (Object each : list) {
-        addNotes(each);
-      }
-    } else if (json instanceof Map<?, ?> map) {
-      addNotes(new ArrayList<>(map.values()));
-      if (map.get("run") instanceof Map<?, ?> run && run.containsKey("details")) {
-        new JsonObject(Map.of("run", run))
-            .object("run")
-            .fields()
-            .putIfAbsent("notes", Json.object("brief", run.get("details")));
+    Map<AttemptId, Long> ranks = new TreeMap<>();
+    Map<PointId, Long> missed = new TreeMap<>();
+    for (String key : all.fields().keySet()) {
+      AttemptId attempt = AttemptId.parse(key);
+      if (attempt.place() instanceof Place.Sequence && key.matches("[^: ]*:.*")) {
+        missed.put(PointId.parse(key), all.number(key));
+      } else if (!failed.containsKey(attempt)) {
+        ranks.put(attempt, all.number(key));
       }
     }
+    outdated.fields().putAll(Json.fields(new Outdated(ranks, missed, failed)));
   }
 
   private static void convertOddities(JsonObject oddities) throws JsonException {
@@ -106,7 +123,8 @@ final class OldSearch {
         seen.fields().put("standing", "SHOWN");
       }
       if (seen.has("outcome") && seen.objects("doubts").isEmpty()) {
-        seen.fields().put("doubts", List.of(Map.of("outcome", seen.object("outcome").fields())));
+        seen.fields()
+            .put("doubts", List.of(Json.object("outcome", seen.object("outcome").fields())));
       }
       all.add(seen.fields());
     }

@@ -1,11 +1,11 @@
 package io.mq.ctl.search.store;
 
 import io.mq.ctl.chaos.store.RunFolder;
+import io.mq.ctl.search.loop.Conclusions;
 import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Loop;
 import io.mq.ctl.search.loop.Observations;
 import io.mq.ctl.search.loop.Replay;
-import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Shard;
 import io.mq.ctl.search.order.Lanes;
 import io.mq.ctl.support.ClusterException;
@@ -84,19 +84,28 @@ public final class SearchFolder implements Closeable {
   /** What becomes of an earlier search of the same command. */
   private sealed interface Sequel {
 
-    /** This call works in its folder. Without a log, it begins one that inherits. */
-    record Continued(Optional<String> log, Saved saved) implements Sequel {}
+    /** This call works in its folder. Without a log, it begins one. */
+    record Continued(Optional<String> log, Past past) implements Sequel {}
 
-    /** This call begins a new search, which inherits. */
-    record Replaced(Saved start) implements Sequel {}
+    /** This call begins a new search. */
+    record Replaced(Past past) implements Sequel {}
+  }
+
+  /** What a search knows before this call, and the entry that says so at the start of a new log. */
+  private record Past(Conclusions conclusions, Optional<Entry> first) {
+    static final Past NONE = new Past(Conclusions.START, Optional.empty());
+
+    static Past of(Entry.Inherited inherited) {
+      return new Past(Conclusions.of(inherited), Optional.of(inherited));
+    }
   }
 
   private final Path path;
   private final FileChannel lock;
   private final SearchHead head;
-  private final Saved saved;
+  private final Conclusions saved;
 
-  private SearchFolder(Path path, FileChannel lock, SearchHead head, Saved saved) {
+  private SearchFolder(Path path, FileChannel lock, SearchHead head, Conclusions saved) {
     this.path = path;
     this.lock = lock;
     this.head = head;
@@ -142,7 +151,7 @@ public final class SearchFolder implements Closeable {
     }
 
     /** A team that has just accepted a finding need not wait for the whole search again. */
-    private boolean continues(SearchHead head, Saved saved) {
+    private boolean continues(SearchHead head, Conclusions saved) {
       return head.end()
           .map(end -> end.hasOpenFindings() && !end.accepted().equals(accepted))
           .orElseGet(() ->
@@ -151,12 +160,14 @@ public final class SearchFolder implements Closeable {
                   .isClosed());
     }
 
-    private Saved afterChange(Saved old) {
-      return old.afterChange(entry.layout(), entry.options(), acceptance.of(entry));
+    private Past afterChange(Conclusions old) {
+      return Past.of(old.afterChange(entry.layout(), entry.options(), acceptance.of(entry)));
     }
 
-    private Saved afterEnd(Saved old) {
-      return old.afterEnd(entry.layout(), entry.options(), acceptance.of(entry));
+    private Past afterEnd(Conclusions old) {
+      return old.afterEnd(entry.layout(), entry.options(), acceptance.of(entry))
+          .map(Past::of)
+          .orElse(Past.NONE);
     }
   }
 
@@ -196,7 +207,7 @@ public final class SearchFolder implements Closeable {
           folder.head.write(folder.path);
           yield folder;
         }
-        case Sequel.Replaced(Saved start) -> {
+        case Sequel.Replaced(Past start) -> {
           lock.get().close();
           yield create(runs, call, salt, start);
         }
@@ -206,10 +217,10 @@ public final class SearchFolder implements Closeable {
         .limit(1)
         .filter(it -> own.isEmpty() && it.head().end().isEmpty())
         .forEach(it -> log.accept(refusal(it, call.changeSince(it))));
-    return create(runs, call, salt, Saved.START);
+    return create(runs, call, salt, Past.NONE);
   }
 
-  private static SearchFolder create(Path runs, Call call, String salt, Saved start)
+  private static SearchFolder create(Path runs, Call call, String salt, Past start)
       throws IOException {
     Shard shard = call.shard();
     String name =
@@ -231,14 +242,10 @@ public final class SearchFolder implements Closeable {
       throws IOException {
     String trials = from.log().isPresent() ? from.log().get() : createLog(path);
     SearchHead head = SearchHead.of(call.fingerprint().salted(salt), salt, trials, call.shard());
-    SearchFolder folder = new SearchFolder(path, lock, head, from.saved());
+    SearchFolder folder = new SearchFolder(path, lock, head, from.past().conclusions());
     head.log(path).repair();
-    boolean inherits = from.log().isEmpty() && !from.saved().equals(Saved.START);
     head.log(path)
-        .append(
-            inherits
-                ? List.of(new Entry.Inherited(from.saved()), call.entry())
-                : List.of(call.entry()));
+        .append(Stream.concat(from.past().first().stream(), Stream.of(call.entry())).toList());
     call.fingerprint().list().write(path);
     return folder;
   }
@@ -255,7 +262,7 @@ public final class SearchFolder implements Closeable {
             createLog(path),
             Shard.WHOLE,
             true);
-    return new SearchFolder(path, lock(path).orElseThrow(), head, Saved.START);
+    return new SearchFolder(path, lock(path).orElseThrow(), head, Conclusions.START);
   }
 
   /** Returns the name of a new log. The earlier ones stay, in case their inputs come back. */
@@ -283,13 +290,14 @@ public final class SearchFolder implements Closeable {
                     .flatMap(n -> find(latest.path().resolve(BEFORE_CHANGE + n)).stream()))
             .filter(call::hasInputsOf)
             .findFirst();
-    Saved saved;
+    Past past;
     try {
-      saved = conclusions(same.orElse(latest), latest.path(), call);
+      past = read(same.orElse(latest), latest.path(), call);
     } catch (IOException e) {
       log.accept(refusal(latest, e.getMessage())); // It stays as it is.
-      return new Sequel.Replaced(Saved.START);
+      return new Sequel.Replaced(Past.NONE);
     }
+    Conclusions saved = past.conclusions();
     // One night on which the tests fail without faults must not cost the order of many nights.
     boolean wasBlocked = saved.calm().obstacle().isPresent() && saved.outdated().isPresent();
     boolean isClosed =
@@ -297,8 +305,8 @@ public final class SearchFolder implements Closeable {
             ? !call.continues(same.get().head(), saved)
             : latest.head().end().isPresent() && !wasBlocked;
     if (isClosed) {
-      Saved start = call.afterEnd(saved);
-      if (!start.equals(Saved.START)) {
+      Past start = call.afterEnd(saved);
+      if (start.first().isPresent()) {
         log.accept(
             "The trials that failed in %s run first; --fresh forgets them."
                 .formatted(latest.path()));
@@ -324,7 +332,7 @@ public final class SearchFolder implements Closeable {
     }
     return new Sequel.Continued(
         same.map(Found::head).filter(it -> !it.isOld()).map(SearchHead::trials),
-        same.isPresent() ? saved : call.afterChange(saved));
+        same.isPresent() ? past : call.afterChange(saved));
   }
 
   private static String refusal(Found earlier, String why) {
@@ -341,18 +349,19 @@ public final class SearchFolder implements Closeable {
   }
 
   /** The one entrance for the searches of all releases. */
-  private static Saved conclusions(Found found, Path search, Call call) throws IOException {
+  private static Past read(Found found, Path search, Call call) throws IOException {
     if (found.head().isOld()) {
       try {
         String text = Files.readString(found.path().resolve(STATE));
-        return OldSearch.read(text, found.path(), call.entry().layout());
+        Entry.Converted old = OldSearch.read(text, found.path(), call.entry().layout());
+        return new Past(old.conclusions(), Optional.of(old));
       } catch (JsonException e) {
         throw new IOException("its " + STATE + " is damaged", e);
       }
     }
     Replay replay = new Replay(call.acceptance());
     found.head().log(search).read("", replay::add);
-    return replay.saved();
+    return new Past(replay.conclusions(), Optional.empty());
   }
 
   /** Returns the earlier searches, the latest first. */
@@ -391,7 +400,7 @@ public final class SearchFolder implements Closeable {
   }
 
   /** Returns what was known when the folder was opened. */
-  public Saved saved() {
+  public Conclusions conclusions() {
     return saved;
   }
 

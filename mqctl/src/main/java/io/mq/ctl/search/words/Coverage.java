@@ -5,8 +5,10 @@ import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Remark;
 import io.mq.shared.json.Json;
 import java.util.Comparator;
@@ -32,7 +34,7 @@ final class Coverage {
     SKIPPED
   }
 
-  private record Row(Progress.Place place, String nodes) {
+  private record Row(Progress.PointResults place, String nodes) {
 
     String name() {
       return place.point().point().name();
@@ -92,13 +94,13 @@ final class Coverage {
   Coverage(Progress progress, long left) {
     this.progress = progress;
     rows =
-        progress.places().stream()
+        progress.points().stream()
             .map(place ->
                 new Row(place, String.join(" ", progress.layout().names(place.point().nodes()))))
             .sorted(Comparator.comparing(Row::nodes).thenComparing(Row::name))
             .toList();
     this.left = left;
-    List<String> storms = progress.storms().stream().map(Attempt::key).toList();
+    List<AttemptId> storms = progress.storms().stream().map(Attempt::key).toList();
     trials =
         progress.tallies().stream()
             .filter(it -> !it.isCell() && !storms.contains(it.attempt()))
@@ -120,7 +122,7 @@ final class Coverage {
   }
 
   /** Returns the names of the points at which no fault has struck, not even in a stopped trial. */
-  List<String> untried(Set<String> stoppedAt) {
+  List<String> untried(Set<PointId> stoppedAt) {
     return rows.stream()
         .filter(row ->
             row.standing() != Standing.TRIED && !stoppedAt.contains(row.place().point().key()))
@@ -172,7 +174,7 @@ final class Coverage {
     Outcome doubt =
         Outcome.of(Remark.Why.TOO_MANY_POINTS.about(""))
             .signed(List.of("unclear: TOO_MANY_POINTS"));
-    return progress.plan().catalog.saved().isCutOff() ? Optional.of(doubt) : Optional.empty();
+    return progress.plan().catalog.conclusions().isCutOff() ? Optional.of(doubt) : Optional.empty();
   }
 
   /**

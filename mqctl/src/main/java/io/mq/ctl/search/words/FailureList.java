@@ -75,7 +75,7 @@ record FailureList(Progress progress, Oddities oddities) {
     whyNot.put("recovery", Optional.empty());
     whyNot.put(
         "wrong answers",
-        progress.places().stream().anyMatch(Progress.Place::wasTried)
+        progress.points().stream().anyMatch(Progress.PointResults::wasTried)
             ? oddities.asked().whyNotWrongAnswers().map(FailureList::because)
             : Optional.of("no fault was tried at a single request"));
     whyNot.put("lost work", oddities.asked().whyNotLostWork().map(FailureList::because));

@@ -53,7 +53,7 @@ record Left(long trials, long atPoints, List<String> list) {
     if (hasPlan) {
       open.stream()
           .filter(it -> it.isCell() || it.isStorm())
-          .map(it -> it.place() + TrialNames.manner(it, Integer.MAX_VALUE))
+          .map(it -> it.name() + TrialNames.manner(it, Integer.MAX_VALUE))
           .distinct()
           .forEach(list::add);
     } else {
@@ -61,7 +61,7 @@ record Left(long trials, long atPoints, List<String> list) {
     }
     for (Suspicion finding : progress.unsettled()) {
       // Further runs of a violation only shorten it, and count how often it shows.
-      list.add((finding.isProven() ? "repeating " : "confirming ") + finding.subject().place());
+      list.add((finding.isProven() ? "repeating " : "confirming ") + finding.subject().name());
     }
     if (progress.seeksPoints() && !hasPlan) {
       list.add("all points");

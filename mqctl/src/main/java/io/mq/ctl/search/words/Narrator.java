@@ -7,6 +7,7 @@ import io.mq.ctl.search.judge.Round;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Job;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
@@ -43,7 +44,7 @@ public final class Narrator {
   private String left = "";
 
   /** The keys of the attempts that were open at the last count; empty until there is a plan. */
-  private Optional<Set<String>> counted = Optional.empty();
+  private Optional<Set<AttemptId>> counted = Optional.empty();
 
   private long saidMillis;
 
@@ -115,7 +116,7 @@ public final class Narrator {
                 "Confirmed VIOLATION: %s, in the trial %s%s"
                     .formatted(
                         OutcomeText.label(finding.outcome()),
-                        finding.subject().place(),
+                        finding.subject().name(),
                         OutcomeText.clause(finding.outcome())
                             .map(it -> ": " + it + ".")
                             .orElse(".")));
@@ -143,7 +144,10 @@ public final class Narrator {
     String name = TrialNames.of(new Round(tried, result), progress.layout());
     String load = progress.layout().hasTests() ? "The tests" : "The workload";
     String time =
-        " for " + Math.max(1, result.tookMillis() / 1_000) + " s: " + OutcomeText.label(outcome);
+        " for "
+            + Math.max(1, result.tookMillis() / 1_000)
+            + " s: "
+            + (outcome.kind() == Outcome.Kind.BACK ? "passed" : OutcomeText.label(outcome));
     says(
         switch (job.task()) {
           case Task.Start _ -> throw new IllegalArgumentException("a start has no result");
@@ -154,7 +158,7 @@ public final class Narrator {
           case Task.Watch _ ->
               "The cluster that was waited for "
                   + (result.isWell() ? "is back." : "is still not back.");
-          case Task.Repeat _ -> name + " on a new cluster: " + repeat(result, progress);
+          case Task.Repeat it -> name + " on a new cluster: " + repeat(it, result, progress);
           case Task.Try _ -> name + ": " + trial(tried, outcome, progress) + count(progress);
         });
     if (job.task() instanceof Task.Baseline && progress.tallies().isEmpty()) {
@@ -162,11 +166,18 @@ public final class Narrator {
     }
   }
 
-  private static String repeat(Result result, Progress progress) {
+  private static String repeat(Task.Repeat task, Result result, Progress progress) {
     if (!result.accuses()) {
       return "not repeated";
     }
-    boolean isEvidence = progress.known().journal.all().getLast().isEvidence();
+    // A finding that is gone has just turned out to be another one.
+    boolean isEvidence =
+        progress
+            .known()
+            .findings
+            .get(task.finding())
+            .map(it -> it.tries().getLast().isEvidence())
+            .orElse(true);
     return OutcomeText.label(result.outcome())
         + (isEvidence ? "" : ", which does not confirm the finding");
   }
@@ -213,13 +224,13 @@ public final class Narrator {
    * that none before it has reached, and each adds trials.
    */
   private String count(Progress progress) {
-    Set<String> open = openKeys(progress);
+    Set<AttemptId> open = openKeys(progress);
     long added = open.stream().filter(key -> !counted.orElse(open).contains(key)).count();
     counted = Optional.of(open);
     return " [" + left(progress) + (added == 0 ? "" : ", " + added + " of them new") + "]";
   }
 
-  private static Set<String> openKeys(Progress progress) {
+  private static Set<AttemptId> openKeys(Progress progress) {
     return progress.open().stream().map(Attempt::key).collect(Collectors.toSet());
   }
 

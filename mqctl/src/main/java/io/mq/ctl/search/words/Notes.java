@@ -50,7 +50,7 @@ final class Notes {
     }
     progress.tallies().stream()
         .flatMap(it -> it.outcome().stream())
-        .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().forgotTerm())
+        .filter(it -> it.kind() == Outcome.Kind.BACK && it.notes().hasWarning())
         .map(OutcomeText::reason)
         .findFirst()
         .ifPresent(notes::add);

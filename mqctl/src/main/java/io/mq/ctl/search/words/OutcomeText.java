@@ -24,20 +24,34 @@ final class OutcomeText {
         : label + (cell.is(Outcome.Kind.FAILED) && !cell.isViolation() ? "?" : "");
   }
 
+  static String backIn(Outcome outcome) {
+    return "back in " + Math.max(1, Math.ceilDiv(outcome.backMillis(), 1_000)) + " s";
+  }
+
   static String label(Outcome outcome) {
     if (outcome.remark().isEmpty()) {
-      return outcome.text();
+      return switch (outcome.kind()) {
+        case BACK ->
+            backIn(outcome) + (outcome.failures() == 0 ? "" : " (" + outcome.failures() + ")");
+        case FAILED -> outcome.symptom().map(Symptom::label).orElse("fails");
+        case UNTRIED -> "not tried";
+        case IDLE -> "no effect";
+        case BLOCKED -> "tests block";
+        case DOUBT -> "unclear";
+      };
     }
     return switch (outcome.remark().get().why()) {
       case UNTRIED -> "not tried";
       case STOPPED -> "stopped";
       case OTHER_SHARD -> "other shard";
       case JOB_ENDED -> "done";
-      case NO_HTTP -> "does not apply";
+      case NO_HTTP, NO_REQUEST -> "does not apply";
+      case NO_VOLUME -> "no volume";
+      case NO_TRAFFIC -> "no traffic";
       case NO_DATA -> "no data";
       case UNSEEN -> "no test";
       case BLOCKED -> "tests block";
-      case WRONG_ANSWER -> outcome.text();
+      case WRONG_ANSWER -> outcome.symptom().orElseThrow().label();
       case QUESTION,
           PROVES_NOTHING,
           STARVED,
@@ -50,7 +64,7 @@ final class OutcomeText {
   }
 
   static String reason(Outcome outcome) {
-    String told = outcome.reason();
+    String told = outcome.quote().headline();
     if (outcome.remark().isEmpty()) {
       return told;
     }
@@ -64,6 +78,7 @@ final class OutcomeText {
       case JOB_ENDED -> subject + " is a job that has ended.";
       case NO_HTTP -> "No service has sent " + subject + " a request in plain HTTP/1.";
       case NO_DATA -> subject + " has written nothing to its volumes.";
+      case NO_VOLUME, NO_REQUEST, NO_TRAFFIC -> told;
       case UNSEEN ->
           subject + " runs, but mqctl has seen no test reach it, so it may no longer work.";
       case BLOCKED ->

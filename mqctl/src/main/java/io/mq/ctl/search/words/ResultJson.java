@@ -51,7 +51,7 @@ record ResultJson(SearchResult summary) {
             "same_as", cell.twin().map(Service::name).orElse(null),
             "back_ms", cell.is(Outcome.Kind.BACK) ? cell.outcome().backMillis() : null,
             "failures", cell.outcome().failures());
-    map.putAll(evidence(cell.outcome().run(), cell.finding()));
+    map.putAll(evidence(cell.outcome(), cell.finding()));
     return marked(map, entry);
   }
 
@@ -63,8 +63,8 @@ record ResultJson(SearchResult summary) {
             "result", OutcomeText.label(finding.outcome()),
             "reason", entry.reason(),
             "shown_by",
-                finding.also().isEmpty() ? List.of(finding.subject().place()) : finding.also());
-    map.putAll(evidence(finding.outcome().run(), Optional.of(finding)));
+                finding.also().isEmpty() ? List.of(finding.subject().name()) : finding.also());
+    map.putAll(evidence(finding.outcome(), Optional.of(finding)));
     return marked(map, entry);
   }
 
@@ -74,19 +74,19 @@ record ResultJson(SearchResult summary) {
     return map;
   }
 
-  private Map<String, Object> evidence(Outcome.Run run, Optional<Suspicion> finding) {
-    Optional<Tries> tries = finding.map(summary.triage::tries);
+  private Map<String, Object> evidence(Outcome outcome, Optional<Suspicion> finding) {
+    Optional<Tries> tries = finding.map(Tries::of);
     Optional<RunFolder> files =
-        Optional.of(run.folder())
+        Optional.of(outcome.run().folder())
             .filter(name -> !name.isEmpty())
             .map(summary.folder::resolve)
             .map(RunFolder::new);
     return Json.object(
         "new_clusters", tries.map(Tries::newClusters).orElse(0),
         "repeated", tries.map(Tries::repeated).orElse(0),
-        "log", run.details(),
+        "log", outcome.quote().details(),
         "folder", files.map(each -> each.path().toString()).orElse(null),
         "schedule", files.map(each -> each.schedule().toString()).orElse(null),
-        "command", files.map(_ -> run.command()).orElse(null));
+        "command", files.map(_ -> outcome.quote().command()).orElse(null));
   }
 }

@@ -2,7 +2,6 @@ package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Situation;
-import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Suspicion;
@@ -11,16 +10,13 @@ import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.support.Excerpt;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** What the storms of a search have brought about, in words and tables. */
 record StormReport(List<Row> rows, long storms) {
@@ -63,7 +59,7 @@ record StormReport(List<Row> rows, long storms) {
     if (progress.storms().isEmpty()) {
       return new StormReport(List.of(), 0);
     }
-    List<Cued.Stormed> played = played(progress);
+    List<Cued.Stormed> played = progress.observations().storms();
     List<Row> rows = new ArrayList<>();
     for (Situation situation : Situation.values()) {
       List<Cued.Stormed> own = played.stream().filter(it -> it.situation() == situation).toList();
@@ -107,22 +103,6 @@ record StormReport(List<Row> rows, long storms) {
     return progress.layout().situations().contains(situation)
         ? Standing.NOT_TRIED
         : Standing.NOT_POSSIBLE;
-  }
-
-  /** The journal may lack runs, but each attempt and each finding keeps one of its own. */
-  private static List<Cued.Stormed> played(Progress progress) {
-    List<Cued.Stormed> played = new ArrayList<>();
-    Set<String> folders = new HashSet<>();
-    for (Journal.Entry run : progress.known().journal.all()) {
-      folders.add(run.folder());
-      played.addAll(run.storms());
-    }
-    Stream.concat(
-            progress.tallies().stream().flatMap(it -> it.outcome().stream()),
-            progress.allFindings().stream().map(Suspicion::outcome))
-        .filter(it -> folders.add(it.run().folder()))
-        .forEach(it -> played.addAll(it.notes().storms()));
-    return played;
   }
 
   /** Returns sentences with the elections and the situations; empty if no storm is planned. */

@@ -2,16 +2,15 @@ package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.judge.Symptom;
 import io.mq.ctl.chaos.words.Repeat;
-import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Proof;
-import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Quote;
 import io.mq.ctl.support.finding.AcceptReview;
 import io.mq.ctl.support.finding.Finding;
 import io.mq.ctl.support.finding.FindingKey;
@@ -38,7 +37,7 @@ final class Triage {
   private static final int MAX_FAILURES = 3;
 
   private final TrialKeys keys;
-  private final Journal journal;
+
   private final Layout layout;
   private final List<Item> items = new ArrayList<>();
 
@@ -52,7 +51,7 @@ final class Triage {
    */
   Triage(TrialKeys keys, Progress progress, Optional<Outcome> cutOff) {
     this.keys = keys;
-    journal = progress.known().journal;
+
     layout = progress.layout();
     // Wrong answers and exits come before expired limits, and what has shown most before the rest.
     progress.allFindings().stream()
@@ -67,14 +66,15 @@ final class Triage {
         .forEach(it ->
             items.add(
                 new Item(
-                    keys.key(progress.known().findings.site(it), it.outcome()),
+                    keys.key(progress.known().findings.place(it), it.outcome()),
                     it.outcome(),
                     Optional.of(it))));
     for (Tally tally : progress.tallies()) {
       tally
           .outcome()
           .filter(it -> tally.state() == State.FAILED && it.kind() == Outcome.Kind.FAILED)
-          .ifPresent(it -> items.add(new Item(keys.key(Site.of(tally), it), it, Optional.empty())));
+          .ifPresent(it ->
+              items.add(new Item(keys.key(tally.attempt().place(), it), it, Optional.empty())));
     }
     Stream.concat(
             progress.doubts().stream(),
@@ -95,10 +95,6 @@ final class Triage {
     findings = groups.stream().map(this::finding).toList();
     review =
         keys.file().review(findings.stream().map(Finding::keys).toList(), keys.wasTried(progress));
-  }
-
-  Tries tries(Suspicion finding) {
-    return Tries.of(finding, journal);
   }
 
   /** Returns a finding for each place, except for those with these outcomes. */
@@ -127,7 +123,7 @@ final class Triage {
                 status,
                 OutcomeText.reason(outcome),
                 List.of(),
-                evidence(outcome, outcome.notes().brief(), Optional.empty(), 0),
+                evidence(outcome, outcome.quote().brief(), Optional.empty(), 0),
                 Optional.empty()));
   }
 
@@ -147,7 +143,7 @@ final class Triage {
           evidence(outcome, List.of(), first.suspicion(), places.size() - 1),
           accepted);
     }
-    List<String> brief = new ArrayList<>(outcome.notes().brief());
+    List<String> brief = new ArrayList<>(outcome.quote().brief());
     List<String> failures =
         FindingKey.failures(List.of(first.key())).stream().filter(it -> it.contains(": ")).toList();
     if (failures.size() > 1
@@ -188,24 +184,25 @@ final class Triage {
 
   private Finding.Evidence evidence(
       Outcome outcome, List<String> brief, Optional<Suspicion> finding, int otherTrials) {
-    Outcome.Run run = outcome.run();
+    Quote run = outcome.quote();
+    String folder = outcome.run().folder();
     if (finding.isEmpty()
         && outcome.kind() != Outcome.Kind.FAILED
         && outcome.kind() != Outcome.Kind.DOUBT) {
-      return new Finding.Evidence(brief, run.details(), run.command(), run.folder());
+      return new Finding.Evidence(brief, run.details(), run.command(), folder);
     }
     List<String> repeat =
         finding
             .map(it -> repeat(it, run.command(), otherTrials))
             .orElse(Repeat.uncounted(run.command()));
-    return new Finding.Evidence(brief, run.details(), run.command(), run.folder(), repeat);
+    return new Finding.Evidence(brief, run.details(), run.command(), folder, repeat);
   }
 
   private List<String> repeat(Suspicion finding, String command, int otherTrials) {
-    Tries tries = tries(finding);
+    Tries tries = Tries.of(finding);
     return Repeat.ofSearch(
         command,
-        layout.place(finding.subject()),
+        layout.name(finding.subject()),
         tries.newClusters(),
         tries.shown() - 1,
         otherTrials);
@@ -218,8 +215,7 @@ final class Triage {
       return "This is not confirmed, because it has not been tried on a new cluster.";
     }
     if (proof.repeats() == 0) {
-      return journal.of(finding.id()).stream()
-              .anyMatch(it -> !it.isEvidence() && it.looksLike(finding))
+      return finding.tries().stream().anyMatch(it -> !it.isEvidence() && it.failure().isPresent())
           ? "A new cluster has failed too, but that does not confirm it, because a busy machine or"
               + " a flaky test could have caused that failure."
           : "It did not show again on " + Words.count(proof.tries(), "new cluster") + ".";

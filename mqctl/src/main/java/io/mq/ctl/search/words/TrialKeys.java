@@ -4,13 +4,14 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.search.judge.Ledger.State;
 import io.mq.ctl.search.judge.Ledger.Tally;
 import io.mq.ctl.search.judge.Oddities;
-import io.mq.ctl.search.judge.Site;
 import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Progress;
-import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Selection;
+import io.mq.ctl.search.model.Service;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedEntry;
 import io.mq.ctl.support.finding.AcceptedFindings;
@@ -61,7 +62,7 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
   }
 
   /** Returns a test of what the team had accepted during a call. */
-  public static BiPredicate<Site, Outcome> accepting(Entry.Call call) {
+  public static BiPredicate<Place, Outcome> accepting(Entry.Call call) {
     AcceptedFindings file =
         new AcceptedFindings(AcceptedFindings.DEFAULT_FILE, "search", call.accepted());
     return new TrialKeys(file, call.layout())::accepts;
@@ -73,48 +74,59 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
         file.entries().stream().map(it -> List.of(it.place(), it.failures())).toList().hashCode());
   }
 
-  public boolean accepts(Site site, Outcome outcome) {
-    return !file.entries().isEmpty() && file.reason(key(site, outcome)).isPresent();
+  public boolean accepts(Place place, Outcome outcome) {
+    return !file.entries().isEmpty() && file.reason(key(place, outcome)).isPresent();
   }
 
-  FindingKey key(Site site, Outcome outcome) {
-    return new FindingKey(place(site), outcome.signature());
+  FindingKey key(Place place, Outcome outcome) {
+    return new FindingKey(text(place), outcome.signature());
   }
 
   FindingKey key(Oddities.Doubt doubt) {
     return new FindingKey(
-        doubt.site().map(this::place).orElse(AcceptedEntry.ANY_TRIAL), doubt.outcome().signature());
+        doubt.attempt().map(it -> text(it.place())).orElse(AcceptedEntry.ANY_TRIAL),
+        doubt.outcome().signature());
   }
 
-  private String place(Site site) {
-    if (site.point().isEmpty()) {
-      return withGroup(Attempt.firstKey(site.attempt()));
-    }
-    String[] point = site.point().split(":", 2);
-    return (point[0].isEmpty() ? "" : point[0] + ":")
-        + site.outage().word()
-        + BEFORE
-        + point[1].replace("|start", " (starting)").replace("|long", " (catching up)");
+  private String text(Place place) {
+    return switch (place) {
+      case Place.Cell(String target, Outage outage) -> new Place.Cell(group(target), outage).name();
+      case Place.AtPoint(PointId point, _) ->
+          (point.service().isEmpty() ? "" : point.service() + ":")
+              + place.name()
+              + suffix(point.stage());
+      case Place.Storm _, Place.Sequence _ -> place.name();
+    };
+  }
+
+  private static String suffix(PointId.Stage stage) {
+    return switch (stage) {
+      case WORK -> "";
+      case START -> " (starting)";
+      case CATCHING_UP -> " (catching up)";
+    };
   }
 
   /** Any of its replicas may stand for a service. */
-  private String withGroup(String attempt) {
+  private String group(String target) {
     return layout.services().stream()
-        .filter(it -> it.isContainer() && attempt.startsWith(it.name() + ":"))
+        .filter(it -> it.isContainer() && it.name().equals(target))
         .findFirst()
-        .map(it -> it.group() + attempt.substring(it.name().length()))
-        .orElse(attempt);
+        .map(Service::group)
+        .orElse(target);
   }
 
   /** Returns a test of whether the finding of an entry has had its chance to show. */
   Predicate<AcceptedEntry> wasTried(Progress progress) {
     Set<String> open =
-        progress.open().stream().map(it -> place(Site.of(it))).collect(Collectors.toSet());
+        progress.open().stream().map(it -> text(it.key().place())).collect(Collectors.toSet());
     Set<String> struck =
         Stream.concat(
-                progress.tallies().stream().filter(TrialKeys::hasActed).map(Site::of),
-                progress.allFindings().stream().map(progress.known().findings::site))
-            .map(this::place)
+                progress.tallies().stream()
+                    .filter(TrialKeys::hasActed)
+                    .map(it -> it.attempt().place()),
+                progress.allFindings().stream().map(progress.known().findings::place))
+            .map(this::text)
             .collect(Collectors.toSet());
     boolean isWhole =
         progress.isFinished()
@@ -133,7 +145,7 @@ public record TrialKeys(AcceptedFindings file, Layout layout) {
   /** The fix of a bug often removes its point. */
   private static boolean lacksPoint(AcceptedEntry entry, Progress progress) {
     return entry.place().contains(BEFORE)
-        && progress.plan().catalog.saved().points().stream()
+        && progress.plan().catalog.conclusions().points().stream()
             .noneMatch(it -> entry.place().contains(BEFORE + it.point().name()));
   }
 

@@ -27,7 +27,7 @@ public final class TrialNames {
           yield "round";
         }
         yield first.isCell() || first.isStorm()
-            ? first.place().replaceAll("[: ]", "-")
+            ? first.name().replaceAll("[: ]", "-")
             : first.outage().word();
       }
     };
@@ -76,7 +76,7 @@ public final class TrialNames {
   }
 
   private static String place(Attempt attempt, List<String> nodes, int strikes, Layout layout) {
-    String place = layout.place(attempt) + manner(attempt, strikes);
+    String place = layout.name(attempt) + manner(attempt, strikes);
     if (attempt.aimed() >= 0) {
       return String.join(" or ", layout.names(nodes)) + ": " + place.replace(" to n*", "");
     }

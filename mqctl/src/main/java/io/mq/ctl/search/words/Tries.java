@@ -1,8 +1,8 @@
 package io.mq.ctl.search.words;
 
-import io.mq.ctl.search.judge.Journal;
 import io.mq.ctl.search.judge.Proof;
 import io.mq.ctl.search.judge.Suspicion;
+import io.mq.ctl.search.judge.Try;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -14,16 +14,16 @@ import java.util.function.Predicate;
  * @param repeated the same, without the first trial
  */
 record Tries(int newClusters, int shown, int repeated) {
-  static Tries of(Suspicion finding, Journal journal) {
-    List<Journal.Entry> runs = journal.of(finding.id());
-    if (runs.isEmpty() || runs.getFirst().purpose() != Journal.Purpose.TRIAL) {
-      // The journal lacks its first trial, so only these two numbers are known.
+  static Tries of(Suspicion finding) {
+    List<Try> runs = finding.tries();
+    if (runs.isEmpty() || runs.getFirst().purpose() != Try.Purpose.TRIAL) {
+      // An old release has not saved its first trial, so only these two numbers are known.
       Proof proof = finding.proof();
       return new Tries(proof.tries(), proof.repeats() + 1, proof.repeats());
     }
-    Predicate<Journal.Entry> shows = it -> it.shows(finding);
-    List<Journal.Entry> tries =
-        runs.stream().filter(shows.or(it -> it.purpose() != Journal.Purpose.SHORTENING)).toList();
+    Predicate<Try> shows = it -> it.shows(finding);
+    List<Try> tries =
+        runs.stream().filter(shows.or(it -> it.purpose() != Try.Purpose.SHORTENING)).toList();
     return new Tries(
         tries.size() - 1,
         (int) tries.stream().filter(shows).count(),

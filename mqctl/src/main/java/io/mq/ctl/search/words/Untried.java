@@ -6,6 +6,7 @@ import io.mq.ctl.search.loop.Progress;
 import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.model.Remark.Why;
 import io.mq.ctl.search.model.Selection;
 import io.mq.ctl.search.model.Service;
@@ -54,10 +55,10 @@ record Untried(
       String why = why(outage, own, open.contains(outage), progress);
       faults.computeIfAbsent(why, _ -> new ArrayList<>()).add(outage.word());
     }
-    Set<String> points =
+    Set<PointId> points =
         stopped.stream()
             .filter(it -> it.aimed() >= 0)
-            .map(Attempt::point)
+            .flatMap(it -> it.point().stream())
             .collect(Collectors.toSet());
     untried.put("points", coverage.map(it -> it.untried(points)).orElse(List.of("all")));
     return new Untried(untried, faults, coverage);

@@ -41,7 +41,7 @@ record Verdicts(SearchResult summary, Progress progress) {
               "UNFINISHED", Status.UNDECIDED, summary.stop.ending + "." + summary.left.sentence()));
     }
     List<String> waiting =
-        progress.formerFailures().stream().map(Attempt::place).distinct().toList();
+        progress.formerFailures().stream().map(Attempt::name).distinct().toList();
     notRetried(waiting, "have not been tried since", "").ifPresent(entries::add);
     if (summary.pace.isPresent()) {
       notRetried(
@@ -76,11 +76,11 @@ record Verdicts(SearchResult summary, Progress progress) {
               + " has found nothing in its share of the trials. Only mqctl chaos check on the"
               + " folders of all shards gives the verdict of the search.");
     }
-    List<String> unknown = progress.unknownPoints();
+    List<String> unknown = progress.unmetValues();
     if (!unknown.isEmpty()) {
       return untested(
-          "These values of --only select no fault at any request or file operation that the search"
-              + " has seen: "
+          "No fault has struck at any request or file operation that these values of --only"
+              + " select: "
               + Words.some(unknown)
               + ".");
     }

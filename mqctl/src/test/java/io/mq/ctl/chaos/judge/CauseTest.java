@@ -29,7 +29,7 @@ class CauseTest {
   @TempDir private Path folder;
 
   private static boolean areAlike(String one, String other) {
-    return Cause.overlap(List.of(Cause.parse(one)), List.of(Cause.parse(other)));
+    return Cause.parse(one).withoutNumbers().isLike(Cause.parse(other).withoutNumbers());
   }
 
   @Test

@@ -12,8 +12,8 @@ import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.os.point.Point;
 import io.mq.ctl.search.loop.Cell;
+import io.mq.ctl.search.loop.Conclusions;
 import io.mq.ctl.search.loop.Loop;
-import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.FaultVariant;
 import io.mq.ctl.search.model.Layout;
 import io.mq.ctl.search.model.Move;
@@ -58,7 +58,7 @@ class GridTest {
   private static String cells(Grid grid, String only, String skip) {
     Selection selection = grid.check(new Selection(words(only), words(skip)));
     Options options = new Options(selection, 0, 0, 1, 0, 0, false);
-    return new Loop(grid.layout(), options, new Lanes.Capacity(1, true), Saved.START)
+    return new Loop(grid.layout(), options, new Lanes.Capacity(1, true), Conclusions.START)
         .progress().cells().stream()
             .sorted(Comparator.comparing(Cell::outage))
             .map(Cell::name)
@@ -288,7 +288,7 @@ class GridTest {
           .filter(it -> selection.hasPoints() && grid.layout().hasPoints())
           .filter(it -> it.word().matches("kill|restart|pause|reset|power-loss|disk-.*"))
           .filter(it -> selection.includes(service, it, reply))
-          .forEach(it -> trials.add(service.cell(it)));
+          .forEach(it -> trials.add(service.cell(it).name()));
     }
     String name = word.split(" ", 2)[0];
     return trials.stream().anyMatch(it -> (":" + it + ":").contains(":" + name + ":"));

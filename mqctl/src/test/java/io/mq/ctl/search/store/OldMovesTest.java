@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.search.Model;
-import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.Place;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonException;
 import io.mq.shared.json.JsonObject;
@@ -55,8 +55,7 @@ class OldMovesTest {
     Move move = read("CUT_OFF", "PLAIN", "", 1);
 
     assertEquals(after(Outage.CUT_OFF), move);
-    assertEquals(
-        "long isolate all", Attempt.sequence(Attempt.Share.SEQUENCES, List.of(move), it -> it));
+    assertEquals("long isolate all", Place.Sequence.of(true, List.of(move), it -> it).name());
   }
 
   @Test

@@ -8,8 +8,9 @@ import io.mq.ctl.search.Model;
 import io.mq.ctl.search.SimulatedSearch;
 import io.mq.ctl.search.judge.Oddities;
 import io.mq.ctl.search.judge.Oddities.Standing;
-import io.mq.ctl.search.loop.Saved;
+import io.mq.ctl.search.loop.Conclusions;
 import io.mq.ctl.search.model.Outcome;
+import io.mq.ctl.search.model.Place;
 import io.mq.ctl.search.model.Remark;
 import io.mq.shared.json.Json;
 import io.mq.shared.json.JsonObject;
@@ -38,7 +39,10 @@ class OldSearchTest {
       JsonObject state = Json.parse(in.readAllBytes());
       state.object("search").fields().put("oddities", Json.parseAny(oddities));
       Model model = new Model("bank", 150).nodes(1);
-      return OldSearch.read(Json.write(state.fields()), folder, model.layout()).oddities().seen();
+      return OldSearch.read(Json.write(state.fields()), folder, model.layout())
+          .conclusions()
+          .oddities()
+          .seen();
     }
   }
 
@@ -46,9 +50,9 @@ class OldSearchTest {
     assertEquals(Standing.UNEXPLAINED, seen.standing());
     assertEquals("kill of n1", seen.place());
     Outcome doubt = seen.doubts().getFirst().outcome();
-    assertEquals("In the trial kill of n1, the test failed.", doubt.reason());
+    assertEquals("In the trial kill of n1, the test failed.", doubt.quote().headline());
     assertTrue(doubt.is(Remark.Why.QUESTION));
-    assertEquals(List.of("got 2"), doubt.notes().brief());
+    assertEquals(List.of("got 2"), doubt.quote().brief());
   }
 
   /**
@@ -60,7 +64,8 @@ class OldSearchTest {
       JsonObject state = Json.parse(text.replace("reply POST /transfers on 7401", reply));
       state.object("search").object("calm").fields().put("nextMillis", 0L);
       Model model = new Model("bank", 150).nodes(1);
-      Saved saved = OldSearch.read(Json.write(state.fields()), folder, model.layout());
+      Conclusions saved =
+          OldSearch.read(Json.write(state.fields()), folder, model.layout()).conclusions();
       return new SimulatedSearch(model, 1, SimulatedSearch.options("", ""))
           .from(saved)
           .progress()
@@ -86,13 +91,14 @@ class OldSearchTest {
           .fields()
           .put("outdated", Map.of("ranks", Map.of(key, -1L, "db:kill", -1L, "db:pause", 1L)));
 
-      Saved saved =
+      Conclusions saved =
           OldSearch.read(
-              Json.write(state.fields()), folder, new Model("bank", 150).nodes(1).layout());
+                  Json.write(state.fields()), folder, new Model("bank", 150).nodes(1).layout())
+              .conclusions();
 
       assertEquals(
-          Map.of(key, "power-loss before write dump after open", "db:kill", "db:kill"),
-          saved.outdated().orElseThrow().places());
+          List.of("power-loss before write dump after open", "db:kill"),
+          saved.outdated().orElseThrow().failed().values().stream().map(Place::name).toList());
     }
   }
 

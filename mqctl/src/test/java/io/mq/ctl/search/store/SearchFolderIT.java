@@ -11,13 +11,15 @@ import io.mq.ctl.search.Models;
 import io.mq.ctl.search.SimulatedSearch;
 import io.mq.ctl.search.Stories;
 import io.mq.ctl.search.judge.Ledger.Tally;
+import io.mq.ctl.search.loop.Conclusions;
 import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Observations;
-import io.mq.ctl.search.loop.Saved;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Task;
 import io.mq.ctl.search.store.InputList.Source;
+import io.mq.ctl.search.words.ResultParts;
 import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.LocalFiles;
@@ -106,19 +108,19 @@ class SearchFolderIT {
       folder.append(search.entries());
     }
 
-    Saved next = saved(Stories.soundShop(), options, INPUTS);
+    Conclusions next = saved(Stories.soundShop(), options, INPUTS);
 
     assertEquals(search.verdict(), search.from(next).call(HOURS).verdict());
     assertTrue(search.verdict().startsWith("UNDECIDED These have failed before"), search.verdict());
   }
 
-  private static void assertHasNoResults(Saved saved) {
+  private static void assertHasNoResults(Conclusions saved) {
     assertEquals(
-        List.of(Saved.START.calm(), List.of(), List.of()),
+        List.of(Conclusions.START.calm(), List.of(), List.of()),
         List.of(saved.calm(), saved.tallies(), saved.findings()));
   }
 
-  private static void assertHasOnlyFailures(Saved saved) {
+  private static void assertHasOnlyFailures(Conclusions saved) {
     assertHasNoResults(saved);
     assertFalse(saved.outdated().orElseThrow().failed().isEmpty());
   }
@@ -142,7 +144,7 @@ class SearchFolderIT {
     Inputs inputs = new Inputs(command, "edited", Optional.of("edited"));
     Fingerprint changed = new Fingerprint(Map.of(), _ -> inputs, Optional.empty(), list);
     try (SearchFolder folder = open(Stories.soundShop(), options("", ""), changed)) {
-      assertHasNoResults(folder.saved());
+      assertHasNoResults(folder.conclusions());
     }
     return said.getLast().replaceAll(".*(is not continued:|, but) | Its results.*", "");
   }
@@ -171,9 +173,9 @@ class SearchFolderIT {
         "in a new checkout, a new time is no change");
   }
 
-  private Saved saved(Model model, Options options, Inputs inputs) throws IOException {
+  private Conclusions saved(Model model, Options options, Inputs inputs) throws IOException {
     try (SearchFolder folder = open(model, options, inputs)) {
-      return folder.saved();
+      return folder.conclusions();
     }
   }
 
@@ -185,17 +187,17 @@ class SearchFolderIT {
     SimulatedSearch search = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS);
     try (SearchFolder folder = open(model, options, INPUTS)) {
       folder.append(search.entries());
-      assertEquals(Saved.START, saved(model, options, INPUTS), "another process works on it");
+      assertEquals(Conclusions.START, saved(model, options, INPUTS), "another process works on it");
     }
 
     assertHasNoResults(saved(model, options, new Inputs("other", "files", Optional.of("other"))));
     assertHasNoResults(
         saved(model, options, new Inputs("command", "edited", Optional.of("edited"))));
     assertEquals(
-        search.saved(),
+        search.conclusions(),
         saved(model, options, new Inputs("elsewhere", "touched", INPUTS.contents())));
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      assertEquals(search.saved(), folder.saved());
+      assertEquals(search.conclusions(), folder.conclusions());
       folder.append(search.call(HOURS).entries());
     }
     assertHasOnlyFailures(saved(model, options, INPUTS));
@@ -206,10 +208,11 @@ class SearchFolderIT {
       throws IOException {
     Model model = Stories.soundShop();
     Options options = options("", "");
-    Saved begun = new SimulatedSearch(model, 1, options).call(1).saved();
+    SimulatedSearch search = new SimulatedSearch(model, 1, options).call(1);
+    Conclusions begun = search.conclusions();
     Instant saved;
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      folder.append(List.of(new Entry.Inherited(begun)));
+      folder.append(search.entries());
       saved = Files.getLastModifiedTime(folder.path().resolve(SearchFolder.STATE)).toInstant();
     }
     Function<Instant, Fingerprint> writtenAt =
@@ -221,10 +224,10 @@ class SearchFolderIT {
                 list("3", List.of()));
 
     try (SearchFolder folder = open(model, options, writtenAt.apply(saved.minusSeconds(1)))) {
-      assertEquals(begun, folder.saved(), "a test has written it");
+      assertEquals(begun, folder.conclusions(), "a test has written it");
     }
     try (SearchFolder folder = open(model, options, writtenAt.apply(saved.plusSeconds(3_600)))) {
-      assertHasNoResults(folder.saved());
+      assertHasNoResults(folder.conclusions());
       assertTrue(said.getLast().contains("such as settings.json"), said.toString());
     }
   }
@@ -234,17 +237,17 @@ class SearchFolderIT {
       throws IOException {
     Model model = Stories.shop(Model.Effect.EXITS, (hit, _, _) -> hit.stops());
     Options options = options("db:kill", "");
-    Saved done = new SimulatedSearch(model, 1, options).call(HOURS).saved();
+    SimulatedSearch search = new SimulatedSearch(model, 1, options).call(HOURS);
+    Conclusions done = search.conclusions();
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      folder.append(List.of(new Entry.Inherited(done)));
+      folder.append(search.entries());
       folder.end(new SearchFolder.End(accepted, true));
     }
     assertHasOnlyFailures(saved(model, options, INPUTS));
 
     accepted = "one entry";
     try (SearchFolder folder = open(model, options, INPUTS)) {
-      assertEquals(done, folder.saved());
-      folder.append(List.of(new Entry.Inherited(done)));
+      assertEquals(done, folder.conclusions());
       folder.end(new SearchFolder.End(accepted, false));
     }
     accepted = "two entries";
@@ -264,20 +267,21 @@ class SearchFolderIT {
   void a_search_notices_another_value_of_a_variable_without_saving_its_digest() throws IOException {
     Model model = Models.named("crash in recovery");
     Options options = options("", "");
-    Saved half = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS).saved();
+    SimulatedSearch search = new SimulatedSearch(model, 1, options).callUntilViolation(HOURS);
+    Conclusions half = search.conclusions();
     try (SearchFolder folder = open(model, options, with("canary-1", "canary-2"))) {
-      folder.append(List.of(new Entry.Inherited(half)));
+      folder.append(search.entries());
       assertFalse(Files.readString(folder.path().resolve(SearchFolder.STATE)).contains("canary"));
     }
 
     try (SearchFolder folder = open(model, options, with("canary-1", "other"))) {
-      assertHasNoResults(folder.saved());
+      assertHasNoResults(folder.conclusions());
       assertTrue(
           said.getLast().contains("one of the variables MODE, PIN is new or has another value"),
           said.toString());
     }
     try (SearchFolder folder = open(model, options, with("canary-1", "canary-2"))) {
-      assertEquals(half, folder.saved());
+      assertEquals(half, folder.conclusions());
     }
   }
 
@@ -306,7 +310,7 @@ class SearchFolderIT {
     Options options = options("kill,pause", "");
 
     try (SearchFolder folder = open(model, options, with("other", "1"))) {
-      assertHasNoResults(folder.saved());
+      assertHasNoResults(folder.conclusions());
     }
     try (SearchFolder folder = open(model, options, with("a \"canary\"", "1"))) {
       assertEquals(state.getParent(), folder.path());
@@ -328,11 +332,12 @@ class SearchFolderIT {
     }
     Files.writeString(log, "{\"type\":\"try\",\"numb", StandardOpenOption.APPEND);
 
-    assertEquals(search.saved().tallies(), saved(model, options, INPUTS).tallies());
-    assertEquals(search.saved().tallies(), saved(model, options, INPUTS).tallies(), "and again");
+    assertEquals(search.conclusions().tallies(), saved(model, options, INPUTS).tallies());
+    assertEquals(
+        search.conclusions().tallies(), saved(model, options, INPUTS).tallies(), "and again");
 
     Files.writeString(log, "{\"type\":\"try\"}\n", StandardOpenOption.APPEND);
-    assertEquals(Saved.START, saved(model, options, INPUTS));
+    assertEquals(Conclusions.START, saved(model, options, INPUTS));
     assertTrue(
         said.getLast().matches(".*is not continued: line \\d+ of .* is damaged.*"), said.getLast());
   }
@@ -371,13 +376,13 @@ class SearchFolderIT {
     String screen = String.join("\n", search.result().lines(true));
     assertTrue(screen.contains("repeating n1:kill"), screen);
     assertEquals(
-        List.of("n1", "UNAVAILABLE", "BACK", "BACK"), Stories.column(search.call(HOURS), 0));
+        List.of("n1", "UNAVAILABLE", "back", "back"), Stories.column(search.call(HOURS), 0));
   }
 
   @Test
   void points_of_release_0_5_keep_their_results_and_are_not_tried_again() throws IOException {
     SimulatedSearch search = ofRelease("0.5-points.json", options("kill,pause", ""));
-    Set<String> done =
+    Set<AttemptId> done =
         search.progress().tallies().stream()
             .filter(Tally::isFinal)
             .map(Tally::attempt)
@@ -407,7 +412,9 @@ class SearchFolderIT {
         screen.contains("at 1 of 15 points (single requests or file operations), in 3 trials."),
         screen);
     assertTrue(search.call(HOURS).progress().isFinished());
-    assertEquals(List.of("n1", "back in 1 s (12)", "back in 1 s"), Stories.column(search, 0));
+    assertEquals(
+        List.of("n1", "back in 1 s (12)", "back in 1 s"),
+        new ResultParts(search.result()).column(0));
   }
 
   @ParameterizedTest
@@ -427,7 +434,7 @@ class SearchFolderIT {
     Options options = options("kill,pause", "points");
 
     try (SearchFolder folder = open(model, options, inputs)) {
-      SimulatedSearch search = new SimulatedSearch(model, 1, options).from(folder.saved());
+      SimulatedSearch search = new SimulatedSearch(model, 1, options).from(folder.conclusions());
 
       assertEquals(state.getParent(), folder.path(), said.toString());
       assertEquals(List.of("n1:pause"), search.result().asMap().get("left"));
@@ -439,7 +446,7 @@ class SearchFolderIT {
                   it.job().task() instanceof Task.Try(var attempts, _)
                       ? attempts.stream()
                       : Stream.empty())
-              .map(Attempt::key)
+              .map(Attempt::name)
               .toList());
     }
   }

@@ -18,6 +18,7 @@ import io.mq.ctl.search.words.TrialKeys;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.finding.AcceptedFindings;
 import io.mq.ctl.support.finding.Finding;
+import io.mq.shared.json.JsonText;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -125,7 +126,7 @@ class ShardsTest {
     assertTrue(left.startsWith("UNDECIDED Some trials have run in no shard"), left);
 
     try (SearchFolder whole = open("machine1", OPTIONS, "commit 1")) {
-      SimulatedSearch rest = new SimulatedSearch(model, 1, OPTIONS).from(whole.saved());
+      SimulatedSearch rest = new SimulatedSearch(model, 1, OPTIONS).from(whole.conclusions());
       SimulatedSearch second = new SimulatedSearch(model, 2, OPTIONS.in(new Shard(2, 2))).call(1);
       assertEquals(second.progress().open(), rest.progress().open());
       assertTrue(rest.call(HOURS).verdict().startsWith("OK"), rest.verdict());
@@ -145,7 +146,7 @@ class ShardsTest {
     model = Stories.soundShop();
 
     try (SearchFolder whole = open("machine1", OPTIONS, "commit 2")) {
-      assertFalse(whole.saved().outdated().orElseThrow().failed().isEmpty());
+      assertFalse(whole.conclusions().outdated().orElseThrow().failed().isEmpty());
     }
     for (int i = 0; i < broken.length; i++) {
       broken[i] = Files.move(broken[i], top.resolve("20200101-00000" + i));
@@ -189,13 +190,11 @@ class ShardsTest {
     assertEquals(Set.of(), unreadable);
     assertEquals(
         Set.of(
-            "Entry.folder",
             "FailedStart.file",
             "Forgotten.folder",
             "Lag.folder",
             "NodeError.log",
-            "Run.folder",
-            "Stopped.folder"),
+            "Run.folder"),
         paths);
   }
 
@@ -208,16 +207,18 @@ class ShardsTest {
           generic.getRawType() == List.class
               ? element != Integer.class && element != Long.class
               : generic.getRawType() == Optional.class
-                  || (generic.getRawType() == Map.class && arguments[0] == String.class);
+                  || (generic.getRawType() == Map.class && isText(arguments[0]));
       if (!isReadable) {
         unreadable.add(field);
       }
       visit(field, element, seen, unreadable, paths);
       return;
     }
+    if (isText(type)) {
+      return;
+    }
     Class<?> plain = (Class<?>) type;
-    Set<Class<?>> simple =
-        Set.of(String.class, int.class, Integer.class, long.class, Long.class, boolean.class);
+    Set<Class<?>> simple = Set.of(int.class, Integer.class, long.class, Long.class, boolean.class);
     if (!plain.isRecord() && !plain.isEnum() && !simple.contains(plain)) {
       unreadable.add(field);
     } else if (plain.isRecord() && seen.add(plain)) {
@@ -229,5 +230,10 @@ class ShardsTest {
         visit(name, each.getGenericType(), seen, unreadable, paths);
       }
     }
+  }
+
+  private static boolean isText(Type type) {
+    return type instanceof Class<?> plain
+        && (plain == String.class || JsonText.class.isAssignableFrom(plain));
   }
 }
