@@ -79,7 +79,13 @@ record Division(Knowledge known, Plan plan) {
     return switch (point.origin()) {
       case WORK, NEW_CLUSTER, FIRST_USE, RECOVERY -> true;
       case LONG_OUTAGE -> point.occasion() == KnownPoint.Occasion.CATCHING_UP;
-      case FAULT_AT_POINT, TWO_FAULTS -> false;
+      // Whether a call of ordinary work falls into a start is chance, and each shard has many
+      // starts.
+      case FAULT_AT_POINT ->
+          point.occasion().isOfStart()
+              && plan.catalog.comesAtWork(point)
+              && point.count() >= COMMON_COUNT;
+      case TWO_FAULTS -> false;
     };
   }
 

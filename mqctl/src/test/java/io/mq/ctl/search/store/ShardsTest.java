@@ -189,12 +189,7 @@ class ShardsTest {
 
     assertEquals(Set.of(), unreadable);
     assertEquals(
-        Set.of(
-            "FailedStart.file",
-            "Forgotten.folder",
-            "Lag.folder",
-            "NodeError.log",
-            "Run.folder"),
+        Set.of("FailedStart.file", "Forgotten.folder", "Lag.folder", "NodeError.log", "Run.folder"),
         paths);
   }
 
