@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.mq.ctl.chaos.events.Cued.FaultMissed;
 import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Replay;
+import io.mq.ctl.search.model.Attempt;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Shard;
@@ -21,6 +22,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The laws of shards, each of which has its own luck: together they are never better than the worst
@@ -127,6 +129,36 @@ class ShardLawsIT {
       assertEquals(Status.OK, whole.call(Stories.HOURS).status(), whole.verdict());
       assertEquals(!wasTried, struck(whole.jobs, "REFUND"), "the whole search does the rest");
     }
+  }
+
+  private static Model replicas(long unsyncedInCatchUp) {
+    List<String> call = List.of("create wal.tmp after rename");
+    return new Model("replicas", 0)
+        .nodes(3)
+        .with(it -> it.elects = true)
+        .at("n1 n2 n3", Model.Occasion.WORK, 500, 0, call)
+        .at("n1 n2 n3", Model.Occasion.CATCH_UP, 0, unsyncedInCatchUp, call)
+        .at("n1 n2 n3", Model.Occasion.RESTART, 0, 0, List.of("request on 7001 to n1"));
+  }
+
+  /** One shard also meets unsynced data at a routine call, and a greeting without any restart. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void what_only_one_shard_knows_about_a_common_point_is_covered_too(int seer) {
+    Model lucky =
+        replicas(100)
+            .at("n1 n2 n3", Model.Occasion.PHANTOM, 40_000, 0, List.of("request on 7001 to n1"));
+    List<SimulatedSearch> shards = new ArrayList<>();
+    for (int number = 1; number <= 3; number++) {
+      Model model = number == seer ? lucky : replicas(0);
+      shards.add(
+          new SimulatedSearch(model, number, OPTIONS.in(new Shard(number, 3))).call(Stories.HOURS));
+    }
+
+    SimulatedSearch whole = merged(lucky, shards);
+
+    assertEquals(List.of(), whole.progress().open().stream().map(Attempt::key).toList());
+    assertEquals(Status.OK, whole.status(), whole.verdict());
   }
 
   @ParameterizedTest

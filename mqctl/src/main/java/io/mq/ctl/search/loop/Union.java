@@ -10,8 +10,10 @@ import io.mq.ctl.search.judge.Trust;
 import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Outdated;
 import io.mq.ctl.search.model.Pace;
+import io.mq.ctl.search.model.PointId;
 import io.mq.ctl.search.plan.PointCatalog;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +49,7 @@ final class Union {
                 || one.company() == ParallelSafety.Answer.NO
             ? one.company()
             : other.company(),
-        catalog(one.catalog(), other.catalog()),
+        catalog(one, other),
         byKey(
             both(one.tallies(), other.tallies()), Tally::attempt, BinaryOperator.maxBy(BY_WEIGHT)),
         trust(one.trust(), other.trust()),
@@ -85,15 +87,34 @@ final class Union {
         one.badRun().or(other::badRun));
   }
 
-  private static PointCatalog.Conclusions catalog(
-      PointCatalog.Conclusions one, PointCatalog.Conclusions other) {
-    // The origins are ordered by how easily a fault gets to their points.
-    BinaryOperator<KnownPoint> easier =
-        (a, b) -> a.origin().compareTo(b.origin()) <= 0 ? a.plus(b) : b.plus(a);
+  /** Each point keeps the easier of its two ways, unless only the other one has led to it. */
+  private static PointCatalog.Conclusions catalog(Conclusions one, Conclusions other) {
+    Map<PointId, Boolean> reachedByOne = reached(one);
+    Map<PointId, Boolean> reachedByOther = reached(other);
+    BinaryOperator<KnownPoint> better =
+        (a, b) -> {
+          Boolean isReached = reachedByOne.get(a.key());
+          boolean onlyOneWayWorks =
+              isReached != null && Boolean.valueOf(!isReached).equals(reachedByOther.get(a.key()));
+          // The origins are ordered by how easily a fault gets to their points.
+          boolean keepsFirst = onlyOneWayWorks ? isReached : a.origin().compareTo(b.origin()) <= 0;
+          return keepsFirst ? a.plus(b) : b.plus(a);
+        };
     return new PointCatalog.Conclusions(
-        byKey(both(one.points(), other.points()), KnownPoint::key, easier),
-        both(one.folded(), other.folded(), (own, _) -> own),
-        one.isCutOff() || other.isCutOff());
+        byKey(both(one.catalog().points(), other.catalog().points()), KnownPoint::key, better),
+        both(one.catalog().folded(), other.catalog().folded(), (own, _) -> own),
+        one.catalog().isCutOff() || other.catalog().isCutOff());
+  }
+
+  /** Says of each point that a shard has waited for whether any fault has struck there. */
+  private static Map<PointId, Boolean> reached(Conclusions shard) {
+    Map<PointId, Boolean> reached = new HashMap<>();
+    for (Tally tally : shard.tallies()) {
+      tally
+          .point()
+          .ifPresent(it -> reached.merge(it, tally.state().hasStruck(), Boolean::logicalOr));
+    }
+    return reached;
   }
 
   private static Trust.Conclusions trust(Trust.Conclusions one, Trust.Conclusions other) {

@@ -159,7 +159,14 @@ record AtPoints(Knowledge known, Plan plan) {
             && point.point().kind() == Point.Kind.MESSAGE
             && (point.isRequest() || point.point().isToClient());
     Stream<Outage> deployment = Stream.of(Outage.RESTART).filter(_ -> mayDeploy);
-    return Stream.concat(Outage.at(point.point()).stream(), deployment)
+    // Another shard may have met unsynced data at this call, and have left the power loss to this
+    // one.
+    Point seen = point.point();
+    Point assumed =
+        point.isOfFile() && !known.options.shard().isWhole()
+            ? seen.merge(new Point("", false, false, 1))
+            : seen;
+    return Stream.concat(Outage.at(assumed).stream(), deployment)
         .filter(outage -> point.hasWay() && (mayPause || !outage.has(Open.FROZEN)))
         .toList();
   }

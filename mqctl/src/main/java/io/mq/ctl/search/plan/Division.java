@@ -77,7 +77,10 @@ record Division(Knowledge known, Plan plan) {
   /** Returns true if each shard goes the way on which this one has found a point. */
   private boolean isReachedByAll(KnownPoint point) {
     return switch (point.origin()) {
-      case WORK, NEW_CLUSTER, FIRST_USE, RECOVERY -> true;
+      // Its count includes what restarts have brought about, so only the wait shows that it is
+      // rare.
+      case WORK -> point.waitMillis() <= Samples.RARE_MILLIS;
+      case NEW_CLUSTER, FIRST_USE, RECOVERY -> true;
       case LONG_OUTAGE -> point.occasion() == KnownPoint.Occasion.CATCHING_UP;
       // Whether a call of ordinary work falls into a start is chance, and each shard has many
       // starts.

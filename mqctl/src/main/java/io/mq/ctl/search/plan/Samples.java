@@ -41,7 +41,7 @@ final class Samples {
   private static final long COSTLY_MILLIS = 1_000;
 
   /** A longer wait is for a timer or for luck, and not for what each run of the tests does. */
-  private static final long RARE_MILLIS = 60_000;
+  static final long RARE_MILLIS = 60_000;
 
   private static final Pattern PORT = Pattern.compile(" on [0-9]+");
   private static final Pattern TEMPORARY = Pattern.compile("(?i)[ /.]te?mp[^ ]*/");
@@ -214,7 +214,10 @@ final class Samples {
 
   /** Returns true if a point is the one of its group at which an outage is tried. */
   private boolean stands(KnownPoint point, Outage outage, Map<PointId, List<KnownPoint>> groups) {
-    List<KnownPoint> group = groups.getOrDefault(point.key(), List.of(point));
+    List<KnownPoint> group = groups.get(point.key());
+    if (group == null) {
+      return true;
+    }
     return choices
         .computeIfAbsent(
             List.of(group.getFirst().key(), group.size(), outage),
