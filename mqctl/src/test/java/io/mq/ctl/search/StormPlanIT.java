@@ -40,7 +40,7 @@ class StormPlanIT {
         List.of(Situation.values()),
         tried(search).stream().limit(Situation.values().length).map(Attempt::situation).toList());
     assertTrue(
-        search.verdict().matches("OK .*51 storms ran, with 102 elections. Passed: cut-leader, .*"),
+        search.verdict().matches("OK .*53 storms ran, with 106 elections. Passed: cut-leader, .*"),
         search.verdict());
     assertFalse(search.result().lines(true).toString().contains("overloaded"));
   }
@@ -168,7 +168,7 @@ class StormPlanIT {
   @Test
   void the_random_storm_does_without_the_faults_that_are_skipped() {
     assertEquals(
-        Set.of("partition", "one-way", "delay", "power-loss"),
+        Set.of("partition", "one-way", "delay", "link-reset", "torn-tail", "power-loss"),
         Attempt.moves(search(raft, "storm random", "n2:kill,pause").call(1).progress().storms())
             .stream()
             .flatMap(it -> it.storm().orElseThrow().steps().orElseThrow().stream())

@@ -66,8 +66,11 @@ final class EdnWriter {
   private void write(OperationEvent event) throws IOException {
     int process = processes.computeIfAbsent(event.process(), _ -> processes.size());
     boolean isFinal = event.f().equals("final-read") && !header.workload().endsWith("queue");
+    // The registers of Knossos know a delete only as the write of nil.
+    boolean isDelete = event.f().equals("delete") && header.workload().equals("lin-kv");
+    String f = isDelete ? "write" : event.f();
     out.append(", :process " + process + ", :type :" + event.type())
-        .append(", :f " + keyword(isFinal ? "read" : event.f()))
+        .append(", :f " + keyword(isFinal ? "read" : f))
         .append(", :value " + value(event));
     field(":final?", isFinal ? true : null);
     field(":topic", event.topic());

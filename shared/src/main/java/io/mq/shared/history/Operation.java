@@ -182,7 +182,10 @@ public record Operation(
           new Phrase("get from " + topic, result == null ? "topic empty" : "got " + result);
       case CREATE_TOPIC -> new Phrase("create topic " + topic, "ok");
       case READ -> new Phrase("read " + topic, got);
-      case WRITE -> new Phrase("write " + Values.show(argument) + " to " + topic, "ok");
+      case WRITE ->
+          argument == null
+              ? new Phrase("delete " + topic, "ok")
+              : new Phrase("write " + Values.show(argument) + " to " + topic, "ok");
       case CAS ->
           new Phrase(
               "change %s from %s to %s"

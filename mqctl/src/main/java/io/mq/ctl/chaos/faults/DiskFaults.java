@@ -93,7 +93,7 @@ public final class DiskFaults {
           .injector(DiskFaults::flipBits)
           .build();
 
-  static final FaultKind TORN_TAIL =
+  public static final FaultKind TORN_TAIL =
       ofCalls(Effect.Type.TORN_TAIL, "Cut the power in the middle of the next write")
           .settings(AT_FSYNC)
           .needs(Need.PROCESSES)

@@ -82,7 +82,7 @@ public final class LinkFaults {
                   fault.with(BYTES_PER_SECOND, 10_000 + random.generator().nextLong(200_000))))
           .build();
 
-  static final FaultKind RESET =
+  public static final FaultKind RESET =
       FaultKind.named("link-reset", "Close connections and lose what is in flight")
           .settings(Effects.rate("1%", "Share of messages that close the connection"))
           .onLinks()

@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.support.ClusterException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -24,10 +25,12 @@ public final class StormFault {
   public static final List<FaultKind> STEP_KINDS =
       List.of(
           LinkFaults.DELAY,
+          LinkFaults.RESET,
           PartitionFaults.ONE_WAY,
           PartitionFaults.PARTITION,
           ProcessFaults.PAUSE,
           ProcessFaults.KILL,
+          DiskFaults.TORN_TAIL,
           DiskFaults.POWER_LOSS);
 
   /**
@@ -36,13 +39,25 @@ public final class StormFault {
   public static final Setting<List<FaultKind>> STEPS =
       Setting.list(
               "steps",
-              "some of delay, one-way, partition, pause, kill and power-loss",
+              "some of delay, link-reset, one-way, partition, pause, kill, torn-tail and"
+                  + " power-loss",
               StormFault::step)
-          .orElse(STEP_KINDS.stream().filter(it -> !it.equals(DiskFaults.POWER_LOSS)).toList());
+          .orElse(STEP_KINDS.stream().filter(it -> !losesPower(it)).toList());
+
+  /** The situations that the tries of the random storm aim at, in turn. */
+  public static final Setting<List<Sight>> AIMS =
+      Setting.list(
+              "aims",
+              "some of "
+                  + Stream.of(Sight.values())
+                      .map(Sight::toString)
+                      .collect(Collectors.joining(", ")),
+              StormFault::aim)
+          .orElse(List.of(Sight.values()));
 
   public static final FaultKind KIND =
       FaultKind.named("storm", "Cause many elections, with faults that follow the leader")
-          .settings(SITUATION, VARIANT, STEPS)
+          .settings(SITUATION, VARIANT, STEPS, AIMS)
           .needs(Need.NETWORK)
           .planner(random ->
               random
@@ -70,6 +85,27 @@ public final class StormFault {
         .orElseThrow(IllegalArgumentException::new);
   }
 
+  private static Sight aim(String name) {
+    return Stream.of(Sight.values())
+        .filter(it -> it.toString().equals(name))
+        .findFirst()
+        .orElseThrow(IllegalArgumentException::new);
+  }
+
+  public static boolean losesPower(FaultKind step) {
+    return step.has(Impact.DROPS_UNSYNCED);
+  }
+
+  /** Returns the outage by which {@code --skip} leaves out a step. */
+  public static Outage outage(FaultKind step) {
+    if (losesPower(step)) {
+      return Outage.POWER_LOSS;
+    }
+    return step.equals(LinkFaults.RESET)
+        ? Outage.RESET
+        : Outage.including(step.name()).orElse(Outage.CUT_OFF);
+  }
+
   /** Returns the situation of a fault that is a storm. */
   public static Optional<Situation> of(PlannedFault fault) {
     return Optional.of(fault)
@@ -88,7 +124,7 @@ public final class StormFault {
             Stream.concat(
                 it.kinds(),
                 fault.settings().get(STEPS).stream()
-                    .filter(step -> it == Situation.RANDOM && step.equals(DiskFaults.POWER_LOSS))
+                    .filter(step -> it == Situation.RANDOM && losesPower(step))
                     .map(FaultKind::name)))
         .anyMatch(it -> FaultCatalog.find(it).orElseThrow().needs().contains(need));
   }
@@ -98,13 +134,18 @@ public final class StormFault {
    * partitions.
    */
   public static List<FaultKind> steps(PlannedFault storm, Traits system) {
-    List<String> supported = new SupportedFaults(system).names();
     List<FaultKind> steps =
-        storm.settings().get(STEPS).stream()
-            .filter(it -> supported.contains(it.toString()))
-            .filter(it -> system.keepsData() || !it.has(Impact.RESTARTS))
-            .toList();
+        storm.settings().get(STEPS).stream().filter(supportedSteps(system)::contains).toList();
     return steps.isEmpty() ? List.of(PartitionFaults.PARTITION) : steps;
+  }
+
+  /** Returns the {@link #STEP_KINDS} that a system supports and must survive. */
+  public static List<FaultKind> supportedSteps(Traits system) {
+    List<String> supported = new SupportedFaults(system).names();
+    return STEP_KINDS.stream()
+        .filter(it -> supported.contains(it.toString()))
+        .filter(it -> system.keepsData() || !it.has(Impact.RESTARTS))
+        .toList();
   }
 
   /** Returns a sentence if a system cannot get into a situation. */

@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.ClockEvents.MovedClock;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultOutcome;
 import io.mq.ctl.chaos.events.MissingNode;
 import io.mq.ctl.chaos.events.Recovery;
@@ -14,6 +15,16 @@ import java.util.stream.Stream;
 /** The rules about a system that does not work again after its faults. */
 final class ComebackRules {
   private ComebackRules() {}
+
+  /** A majority that is up and connected must make progress, even while the others are away. */
+  static Stream<Objection> standstill(Facts facts) {
+    boolean mayBeOwnFault = facts.hasEscape() || mayWaitForClock(facts);
+    return facts.evidence().all(Cued.Standstill.class).stream()
+        .map(it ->
+            mayBeOwnFault || it.isStarved()
+                ? new Doubt.UnprovenStandstill(it)
+                : new Failure.NoProgress(it));
+  }
 
   /** The system acknowledges nothing, although no fault is active. */
   static Stream<Failure> stalled(Facts facts) {

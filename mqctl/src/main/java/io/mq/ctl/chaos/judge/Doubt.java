@@ -69,6 +69,9 @@ public sealed interface Doubt extends Objection {
 
   record FailedRecovery(Recovery recovery) implements Doubt {}
 
+  /** A connected majority made no progress, but the machine or a fault may be to blame. */
+  record UnprovenStandstill(Cued.Standstill standstill) implements Doubt {}
+
   record FailedDrain(Course.Drain event) implements Doubt {}
 
   record MissedFault(Cued.FaultMissed event) implements Doubt {}

@@ -215,6 +215,7 @@ public record Facts(
     return switch (failure) {
       case Failure.WrongAnswer it -> Scene.of(it.violation(), history.history()).toNanos();
       case Failure.OfTest it -> it.test().endNanos();
+      case Failure.NoProgress it -> it.standstill().time();
       case Failure.Breached _, Failure.BrokenRule _, Failure.LoggedBug _, Failure.Exited _ ->
           failure.nanos();
       case Failure.Stalled _, Failure.NoNodeStarts _, Failure.NotReady _, Failure.NotBack _ ->

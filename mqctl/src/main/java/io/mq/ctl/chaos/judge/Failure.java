@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.judge;
 
 import io.mq.ctl.chaos.events.Breach;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.MissingNode;
@@ -24,7 +25,7 @@ public sealed interface Failure extends Objection {
       case WrongAnswer _, BrokenRule _, Breached _ -> Symptom.Kind.WRONG_RESULT;
       case LoggedBug _ -> Symptom.Kind.ASSERTION;
       case Exited _ -> Symptom.Kind.EXIT;
-      case Stalled _ -> Symptom.Kind.STALLED;
+      case Stalled _, NoProgress _ -> Symptom.Kind.STALLED;
       case NoNodeStarts _, NotReady _, NotBack _ -> Symptom.Kind.NOT_BACK;
       case OfTest it -> it.way();
     };
@@ -40,6 +41,7 @@ public sealed interface Failure extends Objection {
       case LoggedBug it -> it.bug().time();
       case Exited it -> it.exit().time();
       case Stalled it -> it.time();
+      case NoProgress it -> it.standstill().since();
       case NoNodeStarts it -> it.time();
       case NotReady it -> it.time();
       case NotBack it -> it.time();
@@ -55,7 +57,7 @@ public sealed interface Failure extends Objection {
           case BrokenRule it -> RaftFindings.kind(it.breach().rule());
           case LoggedBug _ -> Breach.Kind.BUG_LOGGED;
           case Exited _ -> Breach.Kind.EXITED;
-          case Stalled _ -> Breach.Kind.STALLED;
+          case Stalled _, NoProgress _ -> Breach.Kind.STALLED;
           case NoNodeStarts _ -> Breach.Kind.UNRECOVERABLE;
           case WrongAnswer _, NotReady _, NotBack _, OfTest _ -> null;
         });
@@ -78,6 +80,9 @@ public sealed interface Failure extends Objection {
 
   /** The system acknowledges nothing, or only some kinds of request, without an active fault. */
   record Stalled(long time, Recovery.Healed healed) implements Failure {}
+
+  /** A connected majority has not committed, or one of its nodes has not caught up. */
+  record NoProgress(Cued.Standstill standstill) implements Failure {}
 
   /** No node starts after a power loss, even at the second attempt. */
   record NoNodeStarts(long time) implements Failure {}

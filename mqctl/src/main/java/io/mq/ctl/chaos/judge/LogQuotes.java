@@ -1,15 +1,19 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.LoggedError;
 import io.mq.ctl.chaos.events.TimedLine;
 import io.mq.ctl.chaos.judge.Story.Event;
+import io.mq.ctl.os.point.StableText;
+import io.mq.shared.check.raft.RaftRule;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +32,11 @@ record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<Strin
 
   /** So many kinds of errors are quoted beside those of the nodes that have failed. */
   private static final int MAX_KINDS = 10;
+
+  /** So many kinds of lines are quoted of a node that has gone wrong, from so long before. */
+  private static final int MAX_LAST_LINES = 4;
+
+  private static final long LAST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /**
    * Returns the first new error of each node that has failed, and its last one. Replicas share a
@@ -71,6 +80,53 @@ record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<Strin
         .min()
         .ifPresent(nanos -> shown.add(new Story.Gap(nanos, byKind.size() - MAX_KINDS)));
     return shown;
+  }
+
+  /**
+   * Returns what each node that has gone wrong logged just before it did, error or not. Of lines
+   * that differ only in their numbers, it takes the last, so that routine does not crowd out the
+   * rest.
+   */
+  List<Event> beforeFailure(List<Event> proof, List<Event> told) {
+    Set<String> quoted = new HashSet<>();
+    told.stream()
+        .filter(Story.Logged.class::isInstance)
+        .forEach(it -> quoted.addAll(((Story.Logged) it).lines()));
+    List<Event> events = new ArrayList<>();
+    culprits(proof)
+        .forEach((node, nanos) -> {
+          Set<String> kinds = new HashSet<>();
+          logs.getOrDefault(node, List.of()).reversed().stream()
+              .filter(it -> it.nanos() <= nanos && it.nanos() >= nanos - LAST_NANOS)
+              .filter(it -> !it.text().isBlank() && !quoted.contains(it.text()))
+              .filter(it -> kinds.add(StableText.of(it.text())))
+              .limit(MAX_LAST_LINES)
+              .forEach(it ->
+                  events.addFirst(
+                      new Story.Logged(it.nanos(), node, List.of(it.text()), List.of())));
+        });
+    return events;
+  }
+
+  /** Returns when each node went wrong. Of two states that differ, either may be the wrong one. */
+  private static Map<String, Long> culprits(List<Event> proof) {
+    Map<String, Long> culprits = new TreeMap<>();
+    for (Event event : proof) {
+      List<String> nodes =
+          switch (event) {
+            case Story.Answered it when it.showsViolation() ->
+                Stream.ofNullable(it.operation().node()).toList();
+            case Story.Reported it
+                when it.state().equals(it.breach().accused())
+                    || it.breach().rule() == RaftRule.STATE_MACHINE_SAFETY ->
+                List.of(it.state().node());
+            case Story.StoodStill(long nanos, Cued.Standstill it) when nanos == it.since() ->
+                it.straggler().map(List::of).orElse(it.connected());
+            default -> List.of();
+          };
+      nodes.forEach(node -> culprits.merge(node, event.nanos(), Math::max));
+    }
+    return culprits;
   }
 
   /** The proof has such a line already. */

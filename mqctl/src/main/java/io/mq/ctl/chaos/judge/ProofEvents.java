@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.LogEvents.BugLine;
 import io.mq.ctl.chaos.events.MissingNode;
@@ -38,6 +39,10 @@ record ProofEvents(RunVerdict verdict, Facts facts) {
       events.addAll(breaches());
       for (BugLine it : facts.evidence().all(BugLine.class)) {
         events.add(new Story.Logged(it.time(), it.node(), List.of(it.line()), List.of()));
+      }
+      for (Cued.Standstill it : facts.evidence().all(Cued.Standstill.class)) {
+        events.add(new Story.StoodStill(it.since(), it));
+        events.add(new Story.StoodStill(it.time(), it));
       }
       events.addAll(nodes());
     }

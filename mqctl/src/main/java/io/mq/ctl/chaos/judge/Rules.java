@@ -26,6 +26,7 @@ public final class Rules {
           FailureRules::failedProgram,
           FailureRules::brokenRuleOfRaft,
           FailureRules::wrongAnswer,
+          ComebackRules::standstill,
           ComebackRules::stalled,
           ComebackRules::unrecoverable,
           FailureRules::brokenInvariant,

@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.LoggedError;
@@ -76,7 +77,11 @@ public final class Stories {
             .findFirst()
             .map(fault -> quotes.between(fault.nanos(), anchors.getLast().nanos(), failed, proof))
             .orElse(List.of());
-    return new Story(sorted(told, errors), sorted(context, proof));
+    List<Event> quoted = sorted(told, errors);
+    boolean isReplicated = !facts.isOfTests() && facts.events().showRoles();
+    return new Story(
+        isReplicated ? sorted(quoted, quotes.beforeFailure(proof, quoted)) : quoted,
+        sorted(context, proof));
   }
 
   private static List<Event> sorted(List<Event> some, List<Event> more) {
@@ -102,6 +107,10 @@ public final class Stories {
         events.add(new Story.FaultEnded(fault.toNanos(), fault));
       }
     }
+    facts
+        .evidence()
+        .all(Cued.StormRequest.class)
+        .forEach(it -> events.add(new Story.Observed(it.time(), it.sentence())));
     if (facts.timeline().nodes().size() > 1 && facts.events().showRoles()) {
       // A leader that misses a poll is seen again in the same term, which is no news.
       Set<List<Object>> told = new HashSet<>();

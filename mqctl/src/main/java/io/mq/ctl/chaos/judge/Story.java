@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.judge;
 
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.Exit;
 import io.mq.ctl.chaos.events.FaultSpan;
 import io.mq.ctl.chaos.events.Recovery;
@@ -50,6 +51,9 @@ public record Story(List<Event> events, List<Event> all) {
 
   /** mqctl has stopped waiting for the system to recover. */
   public record GaveUp(long nanos, Recovery recovery) implements Event {}
+
+  /** A storm has begun to wait for progress, or has given up. */
+  public record StoodStill(long nanos, Cued.Standstill standstill) implements Event {}
 
   /** A node has reported one of the states that break a rule of Raft together. */
   public record Reported(long nanos, Contradiction breach, RaftState state) implements Event {}

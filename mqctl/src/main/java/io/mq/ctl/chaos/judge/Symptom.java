@@ -83,7 +83,7 @@ public record Symptom(
         String kind = facts.history().kindOf(it);
         yield of(failure, kind, kind.replace('_', ' '), Optional.empty());
       }
-      case Failure.Breached _, Failure.BrokenRule _, Failure.Stalled _ -> {
+      case Failure.Breached _, Failure.BrokenRule _, Failure.Stalled _, Failure.NoProgress _ -> {
         String kind = failure.listedAs().orElseThrow().name();
         yield of(failure, kind, kind.replace('_', ' '), Optional.empty());
       }

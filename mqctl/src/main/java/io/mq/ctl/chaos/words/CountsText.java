@@ -43,6 +43,7 @@ public record CountsText(RunVerdict verdict, Wording wording) {
     facts.evidence().all(Cued.Stormed.class).stream()
         .limit(MAX_LINES)
         .forEach(it -> lines.add(it.describe()));
+    lines.addAll(SightText.lines(facts.evidence().all(Cued.Stormed.class)));
     lines.addAll(bounded(facts.counted().stream().map(this::traffic).toList(), "network faults"));
     for (MovedClock clock : facts.evidence().all(MovedClock.class)) {
       lines.add(

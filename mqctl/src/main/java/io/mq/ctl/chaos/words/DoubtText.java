@@ -33,6 +33,7 @@ record DoubtText(Facts facts, Wording wording) {
           "the cluster did not recover within %d ms after all faults were cleared: %s"
               .formatted(
                   it.recovery().millis(), new FailureText(facts, wording).obstacle(it.recovery()));
+      case Doubt.UnprovenStandstill it -> new StandstillText(it.standstill(), wording).doubt();
       case Doubt.FailedDrain it ->
           InvalidAnswers.describe(facts).map(text -> wording.of(text) + "; ").orElse("")
               + it.event().problem();

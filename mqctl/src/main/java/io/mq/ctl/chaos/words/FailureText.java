@@ -29,6 +29,7 @@ record FailureText(Facts facts, Wording wording) {
           wording.name(it.bug().node()) + " logged a line that matches fail_on_log";
       case Failure.Exited it -> wording.exit(it.exit());
       case Failure.Stalled it -> stalled(it);
+      case Failure.NoProgress it -> new StandstillText(it.standstill(), wording).failure();
       case Failure.NoNodeStarts _ ->
           "no node starts again after a power loss, so acknowledged data can no longer be read";
       case Failure.NotReady it ->
@@ -63,7 +64,8 @@ record FailureText(Facts facts, Wording wording) {
   String sentence(Failure failure) {
     boolean beginsWithName =
         switch (failure) {
-          case Failure.LoggedBug _, Failure.Exited _, Failure.NotReady _ -> true;
+          case Failure.LoggedBug _, Failure.Exited _, Failure.NotReady _, Failure.NoProgress _ ->
+              true;
           case Failure.BrokenRule it -> beginsWithName(RaftText.finding(it.breach()));
           case Failure.Breached it -> beginsWithName(it.breach().sentence());
           case Failure.OfTest it -> isExplained(it) && beginsWithName(it.violation().sentence());
@@ -99,6 +101,7 @@ record FailureText(Facts facts, Wording wording) {
           Failure.Breached _,
           Failure.BrokenRule _,
           Failure.Stalled _,
+          Failure.NoProgress _,
           Failure.NoNodeStarts _,
           Failure.NotReady _ ->
           Optional.empty();

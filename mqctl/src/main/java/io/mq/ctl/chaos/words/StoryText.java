@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.words;
 
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.judge.Story;
 import io.mq.ctl.checker.workload.TestEnd;
 import io.mq.ctl.checker.workload.TestsWorkload;
@@ -55,6 +56,11 @@ public record StoryText(Wording wording) {
                   .formatted(
                       Wording.seconds(TimeUnit.MILLISECONDS.toNanos(it.recovery().millis())),
                       wording.of(it.recovery().obstacle().orElseThrow().sentence())));
+      case Story.StoodStill(long nanos, Cued.Standstill it) ->
+          List.of(
+              nanos == it.since()
+                  ? new StandstillText(it, wording).begin()
+                  : new StandstillText(it, wording).end());
       case Story.Reported it -> List.of(wording.of(RaftText.reported(it.breach(), it.state())));
       case Story.Observed it -> List.of(wording.of(it.text()));
       case Story.Logged it -> logged(it);

@@ -5,6 +5,7 @@ import io.mq.shared.check.Sentence;
 import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
@@ -14,6 +15,8 @@ public abstract class Generator {
 
   /** The keys that the clients use. */
   public final List<String> keys;
+
+  private volatile Set<Habit> habits = Habit.USUAL;
 
   Generator(List<String> keys) {
     this.keys = keys;
@@ -27,6 +30,36 @@ public abstract class Generator {
    */
   public boolean prepare(Session client) throws InterruptedException {
     return false;
+  }
+
+  public final void setHabits(Set<Habit> others) {
+    habits = Set.copyOf(others);
+  }
+
+  public final boolean has(Habit habit) {
+    return habits.contains(habit);
+  }
+
+  /** Returns true if its clients write single keys, and so can delete them and repeat a write. */
+  public boolean hasRegisters() {
+    return false;
+  }
+
+  /**
+   * Returns true if a correct system may refuse each {@link #write} after a fault, for any time.
+   */
+  public boolean mayStayBlocked() {
+    return false;
+  }
+
+  /**
+   * Lets one client write a new key, and another overwrite it. A repetition of the first write must
+   * then change nothing.
+   *
+   * @return the key, if the first write may be sent again
+   */
+  public Optional<String> writeTwice(Session first, Session second) {
+    return Optional.empty();
   }
 
   /** Performs the next operation of a client. */

@@ -52,6 +52,11 @@ final class LockWorkload extends Workload {
       }
 
       @Override
+      public boolean mayStayBlocked() {
+        return true;
+      }
+
+      @Override
       public void operateAfterFaults(Session client, RandomGenerator random) {
         hold(client, setup.prefix() + "k" + lastLock.incrementAndGet(), 0);
       }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -79,7 +80,7 @@ public final class LostWrites {
     Object value = LinearizationSearch.seenValue(read);
     long written =
         updates.stream()
-            .filter(it -> value != null && value.equals(LinearizationSearch.newValue(it)))
+            .filter(it -> Objects.equals(value, LinearizationSearch.newValue(it)))
             .mapToLong(Operation::returnIndex)
             .max()
             .orElse(value == null ? -1 : Long.MAX_VALUE);

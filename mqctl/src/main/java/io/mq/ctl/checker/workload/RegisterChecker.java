@@ -148,16 +148,16 @@ record RegisterChecker(CheckSettings settings, Register start, boolean isStartKn
         .filter(o -> o.returnIndex() < suspect.callIndex())
         .max(Comparator.comparingLong(Operation::callIndex))
         .filter(o -> !Objects.equals(leftBehind(o), seenValue(suspect)))
-        .map(o ->
-            Sentence.of(": %s %s had ended %s", noun(o), show(leftBehind(o)), at(o.returnNanos())))
+        .map(o -> Sentence.of(": %s had ended %s", noun(o), at(o.returnNanos())))
         .orElse(Sentence.of(", in any order of the operations"));
   }
 
   private static String noun(Operation operation) {
+    Object value = leftBehind(operation);
     return switch (operation.kind()) {
-      case READ -> "a read of";
-      case CAS -> "the change to";
-      default -> "the write of";
+      case READ -> "a read of " + show(value);
+      case CAS -> "the change to " + show(value);
+      default -> value == null ? "its deletion" : "the write of " + show(value);
     };
   }
 

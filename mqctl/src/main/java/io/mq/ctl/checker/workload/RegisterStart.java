@@ -31,6 +31,11 @@ final class RegisterStart {
   static void check(History history, Findings findings) {
     Map<String, String> options = history.header().options();
     Map<String, List<Operation>> keys = Workload.byKey(history);
+    // To a register, a delete is the write of nothing.
+    keys.values()
+        .forEach(operations ->
+            operations.replaceAll(
+                it -> RegisterWorkload.DELETE.is(it) ? it.with("write", null, null) : it));
     boolean readsText = options.containsKey(Options.JEPSEN) && readNumbersFromText(keys);
     checkFromStart(keys, options, findings);
     if (readsText) {

@@ -8,6 +8,7 @@ import io.mq.shared.history.Operation;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
@@ -22,12 +23,14 @@ final class RegisterWorkload extends Workload {
   private static final Call WRITE = keyed("write").taking("value");
   private static final Call CAS = keyed("cas").taking("from", "to");
 
+  static final Call DELETE = keyed("delete").saying(it -> "delete " + it.topic());
+
   private static Call keyed(String f) {
     return Call.named(f).with(Trait.KEYED, Trait.MAY_BE_REFUSED);
   }
 
   RegisterWorkload() {
-    super("lin-kv", "all linearizable", List.of(READ, WRITE, CAS), Feature.COMPLETE_PROOFS);
+    super("lin-kv", "all linearizable", List.of(READ, WRITE, CAS, DELETE), Feature.COMPLETE_PROOFS);
   }
 
   @Override
@@ -70,7 +73,8 @@ final class RegisterWorkload extends Workload {
         }
       } else if (choice == 4 || once.isWanted(client)) {
         putOnce(client, false);
-      } else if (choice == 2 || expected == null) {
+        deleteSometimes(client, random);
+      } else if (choice == 2 || expected == null || !has(Habit.COMPARE_AND_SET)) {
         once.answered(client, put(client, key).isOk());
       } else {
         long next = values.incrementAndGet();
@@ -88,6 +92,34 @@ final class RegisterWorkload extends Workload {
     @Override
     public void write(Session client, RandomGenerator random) {
       putOnce(client, true);
+    }
+
+    @Override
+    public boolean hasRegisters() {
+      return once.areUsed();
+    }
+
+    /** A key of the usual few would soon be written again, which hides a delete that got lost. */
+    private void deleteSometimes(Session client, RandomGenerator random) {
+      if (has(Habit.DELETE) && client.supports(ClientFeature.DELETE) && random.nextBoolean()) {
+        once.toDelete()
+            .ifPresent(key -> {
+              if (client.perform(DELETE, key, null).isOk()) {
+                lastWritten = key;
+              }
+            });
+      }
+    }
+
+    @Override
+    public Optional<String> writeTwice(Session first, Session second) {
+      Optional<String> key = once.next();
+      // A write that was refused has had no effect, so its repetition would rightly have one.
+      if (key.isEmpty() || put(first, key.get()).outcome() == Operation.Outcome.FAIL) {
+        return Optional.empty();
+      }
+      once.written(second, key.get(), put(second, key.get()), true);
+      return key;
     }
 
     @Override
@@ -126,6 +158,9 @@ final class RegisterWorkload extends Workload {
       if (reply.isOk()) {
         lastWritten = key;
         remember(key, value);
+        if (has(Habit.READ_BACK)) {
+          get(client, key);
+        }
       }
       return reply;
     }

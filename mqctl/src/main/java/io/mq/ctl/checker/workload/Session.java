@@ -15,6 +15,10 @@ public interface Session {
     return perform(call, key, argument);
   }
 
+  default boolean supports(ClientFeature feature) {
+    return false;
+  }
+
   /** Returns a text that no client of the run has used. */
   String uniqueValue();
 }

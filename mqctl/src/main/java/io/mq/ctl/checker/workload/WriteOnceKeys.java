@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Keys that are written once and then only read. A later write to a register hides that a replica
- * has lost or invented an earlier one, whereas these keys keep the evidence. Thread-safe.
+ * Keys that are written once, and then only read or deleted. A later write to a register hides that
+ * a replica has lost or invented an earlier one, whereas these keys keep the evidence. Thread-safe.
  *
  * <p>There is no time to read them all through every node. Logs go wrong around a change of the
  * leader, which clients notice as failures. So a key is watched if it was written just before or
@@ -35,6 +35,10 @@ final class WriteOnceKeys {
   private final Workload.Setup setup;
   private final Deque<String> recent = new ArrayDeque<>();
   private final List<String> watched = new ArrayList<>();
+
+  /** The keys that were written and not deleted, the oldest first. */
+  private final Deque<String> present = new ArrayDeque<>();
+
   private final Set<Session> failing = new HashSet<>();
 
   /** How many of the watched keys each client has read. */
@@ -85,10 +89,23 @@ final class WriteOnceKeys {
       (isAimed || wanted > 0 || !reply.isOk() ? watched : recent).add(key);
       wanted = Math.max(0, wanted - 1);
     }
+    if (reply.isOk()) {
+      present.add(key);
+    }
     if (recent.size() > NEIGHBOURS) {
       recent.removeFirst();
     }
     answered(client, reply.isOk());
+  }
+
+  /**
+   * Returns a key to delete, and watches it. It is the oldest, which even a node that has long been
+   * away still has.
+   */
+  synchronized Optional<String> toDelete() {
+    Optional<String> key = Optional.ofNullable(present.poll());
+    key.ifPresent(watched::add);
+    return key;
   }
 
   /** Takes whether a client has got an answer. */

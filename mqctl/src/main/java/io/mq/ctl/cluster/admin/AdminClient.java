@@ -284,6 +284,11 @@ public final class AdminClient implements AutoCloseable {
     act(node, HttpRequest.json("POST", "/admin/election", body));
   }
 
+  /** Makes a node take a snapshot, and compact its log. */
+  public void takeSnapshot(NodeRecord node) throws IOException {
+    act(node, HttpRequest.of("POST", "/admin/snapshot"));
+  }
+
   /** Simulates a power loss of a node. Fails only if the node refuses. */
   public void losePower(NodeRecord node) throws IOException {
     try {

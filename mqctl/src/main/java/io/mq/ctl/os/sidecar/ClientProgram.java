@@ -50,6 +50,7 @@ public final class ClientProgram implements AutoCloseable {
   private final Map<String, String> variables = new LinkedHashMap<>();
   private volatile Hosts hosts = Hosts.THIS_MACHINE;
   private volatile Process process;
+  private volatile List<?> supported = List.of();
   private long lastId;
 
   /** The last process whose output has ended. */
@@ -103,7 +104,13 @@ public final class ClientProgram implements AutoCloseable {
     List<String> ids = List.copyOf(addresses.keySet());
     Map<String, Object> init =
         Json.object("type", "init", "node_id", name, "node_ids", ids, "addresses", addresses);
-    var _ = exchange(name, init, START_MILLIS);
+    Object declared = exchange(name, init, START_MILLIS).fields().get("supports");
+    supported = declared instanceof List<?> words ? words : List.of();
+  }
+
+  /** Returns true if the program has declared an optional part of the protocol. */
+  public boolean supports(String word) {
+    return supported.contains(word);
   }
 
   /**

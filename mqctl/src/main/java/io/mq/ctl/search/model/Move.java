@@ -3,6 +3,7 @@ package io.mq.ctl.search.model;
 import io.mq.ctl.chaos.faults.Cue;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.Sight;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.os.point.Point;
@@ -104,21 +105,28 @@ public record Move(
    * The settings of a storm.
    *
    * @param steps the kinds of its faults, the mildest first; present for the random storm
+   * @param aims the situations that the random storm aims at; empty for all
    */
-  public record Storm(Situation situation, long variant, Optional<List<String>> steps) {
+  public record Storm(
+      Situation situation, long variant, Optional<List<String>> steps, List<Sight> aims) {
+
+    public Storm(Situation situation, long variant) {
+      this(situation, variant, Optional.empty(), List.of());
+    }
 
     /** Returns the entry of a schedule with these settings. */
     public PlannedFault configure(PlannedFault storm) {
       PlannedFault fault =
           storm.with(StormFault.SITUATION, situation).with(StormFault.VARIANT, variant);
+      PlannedFault aimed = aims.isEmpty() ? fault : fault.with(StormFault.AIMS, aims);
       return steps
-          .map(it -> fault.with(StormFault.STEPS, it.stream().map(StormFault::step).toList()))
-          .orElse(fault);
+          .map(it -> aimed.with(StormFault.STEPS, it.stream().map(StormFault::step).toList()))
+          .orElse(aimed);
     }
 
     private Outage harshest() {
       return steps
-          .flatMap(it -> Outage.including(it.getLast()))
+          .map(it -> StormFault.outage(StormFault.step(it.getLast())))
           .orElse(situation.outages().getFirst());
     }
   }

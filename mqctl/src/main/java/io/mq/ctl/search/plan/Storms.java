@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.Outage;
 import io.mq.ctl.chaos.faults.PartitionFaults;
 import io.mq.ctl.chaos.faults.ProcessFaults;
+import io.mq.ctl.chaos.faults.Sight;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.search.judge.Knowledge;
@@ -14,8 +15,11 @@ import io.mq.ctl.search.model.AttemptId;
 import io.mq.ctl.search.model.Move;
 import io.mq.ctl.search.model.Place;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Plans what breaks consensus: each situation briefly, and then in longer passes with other
@@ -36,11 +40,22 @@ record Storms(Knowledge known) {
    */
   private static final int SCRIPTS_PER_RANDOM = 2;
 
+  /**
+   * The first pass has shown which situations are rare, and so many more variants then aim at them.
+   */
+  private static final int EARLY_RANDOMS = 2;
+
+  /** About as many as a random storm has the time for. */
+  private static final int MAX_AIMS = 3;
+
   List<Attempt> attempts() {
     List<Attempt> attempts = new ArrayList<>();
     int randoms = 0;
     for (int pass = 0; pass < PASS_MILLIS.size() && known.baseline.hasRoles(); pass++) {
       List<Situation> situations = known.layout.situations();
+      for (int i = 0; pass == 1 && i < EARLY_RANDOMS; i++) {
+        attempts.add(random(pass, ++randoms));
+      }
       for (int i = 0; i < situations.size(); i++) {
         boolean isRandom = situations.get(i) == Situation.RANDOM;
         if (pass == 0 ? isRandom : i % SCRIPTS_PER_RANDOM == 0) {
@@ -68,7 +83,7 @@ record Storms(Knowledge known) {
 
   private Attempt scripted(Situation situation, int pass) {
     long millis = Math.max(PASS_MILLIS.get(pass), situation.isRace() ? RACE_MILLIS : 0);
-    return attempt(new Move.Storm(situation, pass + 1L, Optional.empty()), pass, millis);
+    return attempt(new Move.Storm(situation, pass + 1L), pass, millis);
   }
 
   private Attempt random(int pass, int variant) {
@@ -76,15 +91,35 @@ record Storms(Knowledge known) {
     boolean losesPower = variant % 3 == 0 && known.layout.situations().contains(Situation.BLACKOUT);
     List<String> steps =
         StormFault.STEP_KINDS.stream()
-            .filter(it -> !it.equals(DiskFaults.POWER_LOSS) || losesPower)
+            .filter(it -> !StormFault.losesPower(it) || losesPower)
             .filter(it -> !it.equals(ProcessFaults.KILL) || known.layout.keepsData())
-            .filter(it ->
-                it.equals(PartitionFaults.PARTITION)
-                    || isAllowed(Outage.including(it.name()).orElseThrow()))
+            .filter(it -> it.equals(PartitionFaults.PARTITION) || isAllowed(StormFault.outage(it)))
             .map(FaultKind::name)
             .toList();
     return attempt(
-        new Move.Storm(Situation.RANDOM, variant, Optional.of(steps)), pass, RANDOM_MILLIS);
+        new Move.Storm(Situation.RANDOM, variant, Optional.of(steps), aims(variant, steps)),
+        pass,
+        RANDOM_MILLIS);
+  }
+
+  /**
+   * Returns the possible situations that the storms have reached least. The schedule of a trial
+   * names them, so its repeats aim at the same ones. Variants that run side by side begin at
+   * different ones.
+   */
+  private List<Sight> aims(int variant, List<String> steps) {
+    List<Sight> rarest =
+        Cued.Stormed.sum(known.storms().toList()).stream()
+            .filter(it ->
+                it.sight() == Sight.TORN_WRITE
+                    ? steps.contains(DiskFaults.TORN_TAIL.name())
+                    : it.isPossible())
+            .sorted(Comparator.comparingInt(Sight.Count::times))
+            .limit(MAX_AIMS)
+            .map(Sight.Count::sight)
+            .collect(Collectors.toCollection(ArrayList::new));
+    Collections.rotate(rarest, 1 - variant);
+    return List.copyOf(rarest);
   }
 
   private Attempt attempt(Move.Storm storm, int pass, long millis) {

@@ -204,6 +204,7 @@ public final class Narrator {
       Cued.Stormed storm = outcome.notes().storms().getFirst();
       return storm.reached() == 0
           ? "no try reached its situation"
+              + storm.awaited().map(it -> "; one waited in vain for " + it).orElse("")
           : "ok after " + Words.count(storm.elections(), "election");
     }
     String back = Set.copyOf(tried).size() > 1 ? "the system came back each time" : "back";

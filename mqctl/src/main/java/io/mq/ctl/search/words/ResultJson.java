@@ -2,6 +2,7 @@ package io.mq.ctl.search.words;
 
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.RaftText;
+import io.mq.ctl.chaos.words.SightText;
 import io.mq.ctl.search.judge.Suspicion;
 import io.mq.ctl.search.loop.Cell;
 import io.mq.ctl.search.model.Outcome;
@@ -33,6 +34,7 @@ record ResultJson(SearchResult summary) {
             "notes", summary.notes());
     map.putAll(summary.triage.review.asMap());
     map.put("storms", summary.storms.asMaps());
+    map.put("situations", SightText.asMaps(summary.played));
     map.put("diagnostics", Finding.asMaps(summary.all()));
     map.put("also_seen", summary.seen.asMaps());
     map.put("raft_rules", summary.raft.map(RaftText::asMap).orElse(null));

@@ -1,8 +1,10 @@
 package io.mq.ctl.search.words;
 
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.judge.RaftCoverage;
 import io.mq.ctl.chaos.store.RunFolder;
 import io.mq.ctl.chaos.words.RaftText;
+import io.mq.ctl.chaos.words.SightText;
 import io.mq.ctl.chaos.words.report.JunitFile.Case;
 import io.mq.ctl.cluster.config.Durations;
 import io.mq.ctl.search.judge.Suspicion;
@@ -81,6 +83,7 @@ public final class SearchResult {
 
   final OutageTable table;
   final StormReport storms;
+  final List<Cued.Stormed> played;
 
   /** Empty unless the search has looked for points. */
   final Optional<Coverage> coverage;
@@ -127,6 +130,7 @@ public final class SearchResult {
     List<Attempt> stopped =
         progress.observations().stopped().stream().flatMap(it -> it.struck().stream()).toList();
     storms = StormReport.of(progress, stopped);
+    played = progress.observations().storms();
     coverage =
         progress.seeksPoints() && pace.isPresent()
             ? Optional.of(new Coverage(progress, left.atPoints()))
@@ -197,6 +201,7 @@ public final class SearchResult {
     if (shard.isWhole()) {
       lines.addAll(untried.lines());
     }
+    lines.addAll(SightText.lines(played));
     lines.addAll(remarks);
     lines.addAll(failures.lines(isVerbose));
     raft.map(RaftText::coverage).ifPresent(lines::addAll);

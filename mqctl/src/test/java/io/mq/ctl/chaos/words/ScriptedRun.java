@@ -81,6 +81,11 @@ public final class ScriptedRun {
     return now;
   }
 
+  ScriptedRun pass(int steps) {
+    now += steps * STEP;
+    return this;
+  }
+
   public ScriptedRun leads(String node, long term) {
     events.add(
         Json.write(

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.drive.run.RunResult;
 import io.mq.ctl.chaos.events.Course;
+import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.events.DiskEvents;
 import io.mq.ctl.chaos.faults.FaultDetails;
 import io.mq.ctl.chaos.faults.Situation;
@@ -13,6 +14,7 @@ import io.mq.ctl.chaos.store.OldFaults;
 import io.mq.ctl.os.disk.DiskError;
 import io.mq.ctl.os.disk.DiskRecord;
 import io.mq.ctl.support.finding.Finding;
+import io.mq.ctl.support.finding.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,7 +64,9 @@ class StoryTest {
         12:00:00.200 write 237 to k7 on n1: ok (sent by c1 at 12:00:00.100)
         12:00:00.300 n1 was cut off
         12:00:00.400 the cut of n1 was healed
+        12:00:00.500 n2 | WARN n1 timed out
         12:00:00.600 n2 reported that it leads term 2
+        12:00:00.700 n2 | dropping k7
         12:00:00.900 read k7 on n2: got nothing (sent by c2 at 12:00:00.800)  <- the violation
 
         STALE_READ: c2 read nothing from k7 at 12:00:00.900, but k7 cannot have been empty then: the write of 237 had ended at 12:00:00.200.
@@ -102,6 +107,75 @@ class StoryTest {
             "(?s).*write 237 to k7.*\\(88 more events are in the logs\\).*read k7 on n2.*"),
         screen);
     assertEquals(102, Files.readAllLines(path.resolve("finding.log")).size());
+  }
+
+  @Test
+  void the_node_that_went_wrong_is_quoted_and_its_routine_does_not_crowd_out_the_rest()
+      throws IOException {
+    run.leads("n1", 1)
+        .writes("n1", 237)
+        .suffers("isolate", "n2")
+        .logs("n2", "installed the snapshot at 235")
+        .logs("n3", "all is well");
+    for (int i = 0; i < 10; i++) {
+      run.logs("n2", "heartbeat " + i);
+    }
+    run.reads("n2", null).logs("n2", "too late");
+
+    assertEquals(
+        List.of("installed the snapshot at 235", "heartbeat 9"),
+        screen()
+            .lines()
+            .filter(it -> it.contains(" | "))
+            .map(it -> it.substring(it.indexOf(" | ") + 3))
+            .toList());
+  }
+
+  private void standsStill(long lostMillis, boolean isStarved) {
+    LongFunction<Cued.Standstill> standstill =
+        time ->
+            new Cued.Standstill(
+                time,
+                time - 15_000_000_000L,
+                List.of("n2", "n3"),
+                List.of("n1"),
+                Optional.empty(),
+                false,
+                300,
+                lostMillis,
+                isStarved);
+    run.leads("n1", 1)
+        .writes("n1", 1)
+        .storms(
+            Situation.RANDOM, () -> run.during("kill", "n1", () -> run.pass(150).sees(standstill)));
+  }
+
+  @Test
+  void a_standstill_names_the_connected_nodes_and_says_why_the_machine_is_not_to_blame()
+      throws IOException {
+    standsStill(7, false);
+
+    assertEquals(
+        """
+        n2 and n3 were up and connected, but had no leader for 15 s. Before that, n1 was killed.
+        12:00:00.000 n1 reported that it leads term 1
+        12:00:00.400 n1 was killed
+        12:00:00.500 mqctl began to wait for progress, with n2 and n3 up and connected, and n1 down or cut off
+        12:00:15.500 mqctl gave up after the time of 50 elections; these nodes had answered each request for their status, and mqctl had waited 7 ms for a processor
+
+        logs: finding.log
+        """,
+        screen());
+  }
+
+  @Test
+  void a_standstill_on_a_busy_machine_is_neither_ok_nor_a_violation() throws IOException {
+    standsStill(9_000, true);
+
+    RunResult result = run.end();
+    assertEquals(Status.UNDECIDED, result.verdict().status());
+    assertTrue(
+        result.reason().endsWith("try again when the machine is less busy"), result.reason());
   }
 
   @Test

@@ -76,6 +76,7 @@ abstract class SimulatedObject {
     private final int keys;
     private final int values;
     private final Map<String, Object> contents = new HashMap<>();
+    private boolean deletes;
 
     Registers(RandomGenerator random, double errors, int keys, int values) {
       super(random, errors);
@@ -83,10 +84,18 @@ abstract class SimulatedObject {
       this.values = values;
     }
 
+    Registers withDeletes() {
+      deletes = true;
+      return this;
+    }
+
     @Override
     Request next(String process) {
       String key = "k" + random.nextInt(keys);
       String value = anyValue();
+      if (deletes && random.nextInt(4) == 0) {
+        return new Request("delete", key, null);
+      }
       return switch (random.nextInt(3)) {
         case 0 -> new Request("read", key, null);
         case 1 -> new Request("write", key, value);
@@ -103,6 +112,10 @@ abstract class SimulatedObject {
       Object content = errs() ? anyValue() : contents.get(request.name());
       if (request.f().equals("read")) {
         return Result.of(content);
+      }
+      if (request.f().equals("delete")) {
+        contents.computeIfPresent(request.name(), (_, old) -> errs() ? old : null);
+        return Result.DONE;
       }
       List<?> change = Values.elements(request.value());
       if (request.f().equals("cas") && !change.getFirst().equals(content)) {

@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClientProgramIT {
 
@@ -57,6 +59,23 @@ class ClientProgramIT {
         List.of("/bin/sh", "-c", ANSWER + "sleep 3; while read line; do answer; done");
     try (ClientProgram client = ClientProgram.of("c1", slow, NODES, _ -> {})) {
       assertEquals(2, client.request("n1", READ, 2_900).number("value"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"[\"delete\", \"fly\"] | true", "[] | false", "\"delete\" | false", "null | false"})
+  void a_program_supports_only_what_its_first_answer_lists(String field, boolean deletes)
+      throws IOException {
+    String first = "read line; echo '{\"body\":{\"in_reply_to\":1,\"supports\":" + field + "}}'; ";
+    List<String> command =
+        List.of("/bin/sh", "-c", ANSWER + first + "while read line; do answer; done");
+    try (ClientProgram client = ClientProgram.of("c1", command, NODES, _ -> {})) {
+      var _ = client.request("n1", READ, 120_000);
+
+      assertEquals(
+          List.of(deletes, false), List.of(client.supports("delete"), client.supports("snapshot")));
     }
   }
 

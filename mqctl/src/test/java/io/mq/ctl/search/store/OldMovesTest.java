@@ -64,7 +64,9 @@ class OldMovesTest {
     assertEquals(after(Outage.RESTART).injecting("terminate"), read("RESTART", "PLAIN", ""));
     assertEquals(after(Outage.POWER_LOSS).with("drop", "some"), read("POWER_LOSS", "PARTIAL", ""));
     assertEquals(
-        Move.of(new Move.Storm(Situation.RANDOM, 2, Optional.of(List.of("one-way", "kill"))), 9),
+        Move.of(
+            new Move.Storm(Situation.RANDOM, 2, Optional.of(List.of("one-way", "kill")), List.of()),
+            9),
         read(
             "KILL",
             "PLAIN",

@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos.drive.load;
 
 import io.mq.ctl.checker.workload.Generator;
+import io.mq.ctl.checker.workload.Request;
+import io.mq.ctl.checker.workload.Session;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -40,15 +43,48 @@ public final class AimedClients {
     }
 
     Future<Boolean> submit(Consumer<RecordedClient> job) {
+      return ask(own -> {
+        job.accept(own);
+        return own.wasOk();
+      });
+    }
+
+    Future<Boolean> ask(Predicate<RecordedClient> job) {
       work =
           work.thenApplyAsync(
               _ -> {
                 client = client == null ? connect.apply(node) : client;
-                job.accept(client);
-                return client.wasOk();
+                return job.test(client);
               },
               threads);
       return work;
+    }
+  }
+
+  /** A client that stays silent after a write, so that it can send that write again. */
+  private final class Repeater {
+    final Slot slot;
+    RecordedClient rival;
+    Optional<String> key = Optional.empty();
+
+    Repeater(int node) {
+      slot = new Slot(node);
+    }
+
+    void write(RecordedClient client) {
+      if (key.isEmpty()) {
+        rival = rival == null ? connect.apply(slot.node) : rival;
+        key = generator.writeTwice(client, rival);
+      }
+    }
+
+    void repeat(RecordedClient client, Consumer<Request> repeated) {
+      key.flatMap(_ -> client.repeatLastChange())
+          .ifPresent(request -> {
+            repeated.accept(request);
+            var _ = generator.readKey(client, request.key());
+            key = Optional.empty();
+          });
     }
   }
 
@@ -58,6 +94,8 @@ public final class AimedClients {
   private final Random random;
   private final Map<Integer, List<Slot>> writers = new HashMap<>();
   private final Map<Integer, Deque<Slot>> readers = new HashMap<>();
+  private final Map<Integer, Repeater> repeaters = new HashMap<>();
+  private final Map<Integer, Slot> operators = new HashMap<>();
   private long readNanos = System.nanoTime();
 
   AimedClients(
@@ -103,6 +141,32 @@ public final class AimedClients {
         var _ = slot.submit(client -> generator.write(client, random));
       }
     }
+  }
+
+  /** Begins a write that {@link #repeat} sends again, unless one is still waiting for that. */
+  public void writeToRepeat(int node) {
+    Repeater repeater = repeaters.computeIfAbsent(node, Repeater::new);
+    if (repeater.slot.work.isDone()) {
+      var _ = repeater.slot.submit(repeater::write);
+    }
+  }
+
+  /** Begins to repeat those writes. Another thread passes on each that is acknowledged again. */
+  public void repeat(Consumer<Request> repeated) {
+    for (Repeater repeater : repeaters.values()) {
+      if (repeater.slot.work.isDone()) {
+        var _ = repeater.slot.submit(client -> repeater.repeat(client, repeated));
+      }
+    }
+  }
+
+  /**
+   * Begins an operator's request, whose result says whether it was accepted. It enters no history.
+   * Empty while the node has not answered the one before.
+   */
+  public Optional<Future<Boolean>> order(int node, Predicate<Session> request) {
+    Slot slot = operators.computeIfAbsent(node, Slot::new);
+    return slot.work.isDone() ? Optional.of(slot.ask(request::test)) : Optional.empty();
   }
 
   public boolean isIdle(int node) {

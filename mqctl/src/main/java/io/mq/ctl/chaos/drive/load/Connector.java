@@ -1,5 +1,6 @@
 package io.mq.ctl.chaos.drive.load;
 
+import io.mq.ctl.checker.workload.ClientFeature;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import java.util.Optional;
@@ -41,6 +42,10 @@ public interface Connector {
 
     /** Performs an operation. Never throws: without an answer the outcome is unknown. */
     Reply invoke(Request request, int timeoutMillis);
+
+    default boolean supports(ClientFeature feature) {
+      return false;
+    }
 
     @Override
     void close();

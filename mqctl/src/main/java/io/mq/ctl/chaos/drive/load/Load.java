@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.drive.load;
 
 import io.mq.ctl.chaos.drive.load.Connector.Client;
 import io.mq.ctl.chaos.drive.load.RecordedClient.Counts;
+import io.mq.ctl.checker.workload.ClientFeature;
 import io.mq.ctl.checker.workload.Generator;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.HistoryRecorder;
@@ -12,10 +13,12 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -25,6 +28,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The clients of a run. Each has a thread of its own, and does not share what it knows about the
@@ -56,6 +61,8 @@ public final class Load implements AutoCloseable {
   private final RunClock clock;
   private final HistoryRecorder recorder;
   private final Counts counts;
+  private final Map<ClientFeature, Integer> uses = new ConcurrentHashMap<>();
+  private volatile Set<ClientFeature> features = Set.of();
   private final Collection<Integer> timeoutLimits = new ConcurrentLinkedQueue<>();
   private final ExecutorService threads;
   private final Deque<Worker> idleWorkers = new ArrayDeque<>();
@@ -92,6 +99,22 @@ public final class Load implements AutoCloseable {
     this.counts = new Counts(plan.timeoutMillis() / 5);
   }
 
+  /** Returns how many requests with a feature were acknowledged since the last call. */
+  public int takeUses(ClientFeature feature) {
+    return Objects.requireNonNullElse(uses.remove(feature), 0);
+  }
+
+  public Generator generator() {
+    return generator;
+  }
+
+  /**
+   * Returns true if the clients can do something optional. That is known once they have started.
+   */
+  public boolean supports(ClientFeature feature) {
+    return features.contains(feature);
+  }
+
   public Counts counts() {
     return counts;
   }
@@ -104,7 +127,10 @@ public final class Load implements AutoCloseable {
   private synchronized RecordedClient record(
       String name, Client client, boolean withSession, Counts countedBy) {
     clients.add(client);
-    return new RecordedClient(name, client, timeoutMillis(withSession), clock, recorder, countedBy);
+    RecordedClient.Shared shared =
+        new RecordedClient.Shared(
+            clock, recorder, generator, it -> uses.merge(it, 1, Integer::sum));
+    return new RecordedClient(name, client, timeoutMillis(withSession), shared, countedBy);
   }
 
   private int timeoutMillis(boolean withSession) {
@@ -127,6 +153,10 @@ public final class Load implements AutoCloseable {
     }
     for (Future<Worker> connected : threads.invokeAll(connecting)) {
       Worker worker = connected.resultNow();
+      features =
+          Stream.of(ClientFeature.values())
+              .filter(worker.client::supports)
+              .collect(Collectors.toSet());
       synchronized (this) {
         pausable.add(worker.client);
       }

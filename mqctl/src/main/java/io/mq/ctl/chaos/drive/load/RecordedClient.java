@@ -2,15 +2,25 @@ package io.mq.ctl.chaos.drive.load;
 
 import io.mq.ctl.chaos.drive.load.Connector.Client;
 import io.mq.ctl.checker.workload.Call;
+import io.mq.ctl.checker.workload.ClientFeature;
+import io.mq.ctl.checker.workload.Generator;
+import io.mq.ctl.checker.workload.Habit;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.checker.workload.Session;
 import io.mq.ctl.support.Threads;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.history.Operation;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
@@ -90,11 +100,35 @@ public final class RecordedClient implements Session {
     }
   }
 
+  /** Makes a write larger than a packet, a page, and the buffers of many servers. */
+  public static final String PADDING = "x".repeat(70_000);
+
+  /** While the clients send large values, one in so many writes has one. */
+  private static final int WRITES_PER_LARGE_ONE = 16;
+
+  private static final Set<String> CHANGES = Set.of("write", "cas", "delete");
+
+  /** What all clients of a load have in common. */
+  record Shared(
+      RunClock clock,
+      HistoryRecorder recorder,
+      Generator generator,
+      Consumer<ClientFeature> countUse) {}
+
   private final String name;
   private final Client client;
+  private final Shared shared;
   private final RunClock clock;
   private final HistoryRecorder recorder;
   private final Counts counts;
+
+  /**
+   * A reused cluster still knows the sessions of earlier runs, whose clients had the same names.
+   */
+  private final String id = UUID.randomUUID().toString();
+
+  private long serial;
+  private Optional<Request> lastChange = Optional.empty();
   private int timeoutMillis;
   private int unknownOutcomes;
   private long values;
@@ -102,18 +136,13 @@ public final class RecordedClient implements Session {
   private boolean wasOk;
   private volatile CountDownLatch resumed = new CountDownLatch(0);
 
-  RecordedClient(
-      String name,
-      Client client,
-      int timeoutMillis,
-      RunClock clock,
-      HistoryRecorder recorder,
-      Counts counts) {
+  RecordedClient(String name, Client client, int timeoutMillis, Shared shared, Counts counts) {
     this.name = name;
     this.client = client;
     this.timeoutMillis = timeoutMillis;
-    this.clock = clock;
-    this.recorder = recorder;
+    this.shared = shared;
+    this.clock = shared.clock();
+    this.recorder = shared.recorder();
     this.counts = counts;
   }
 
@@ -149,12 +178,50 @@ public final class RecordedClient implements Session {
   @Override
   public Reply perform(Call call, String key, Object argument) {
     Threads.untilInterrupted(resumed::await);
-    Request request = new Request(call, key, argument);
+    Request request = new Request(call, key, argument, extras(call));
+    if (CHANGES.contains(call.f())) {
+      lastChange = Optional.of(request);
+    }
     long calledNanos = clock.nanos();
     long op = recordCall(request, calledNanos);
     Reply reply = client.invoke(request, timeoutMillis);
     recordEnd(op, new Exchange(request, reply, calledNanos, clock.nanos()));
+    if (reply.isOk() && call.f().equals("delete")) {
+      shared.countUse().accept(ClientFeature.DELETE);
+    }
+    if (reply.isOk() && request.extras().containsKey(Request.PADDING)) {
+      shared.countUse().accept(ClientFeature.PADDING);
+    }
     return reply;
+  }
+
+  private Map<String, Object> extras(Call call) {
+    Map<String, Object> extras = new LinkedHashMap<>();
+    if (CHANGES.contains(call.f()) && supports(ClientFeature.REPEAT)) {
+      extras.put("client_id", id);
+      extras.put("serial", ++serial);
+    }
+    boolean hasValue = call.f().equals("write") || call.f().equals("enqueue");
+    if (hasValue
+        && shared.generator().has(Habit.LARGE_VALUES)
+        && supports(ClientFeature.PADDING)
+        && ThreadLocalRandom.current().nextInt(WRITES_PER_LARGE_ONE) == 0) {
+      extras.put(Request.PADDING, PADDING);
+    }
+    return extras;
+  }
+
+  @Override
+  public boolean supports(ClientFeature feature) {
+    return client.supports(feature);
+  }
+
+  /**
+   * Sends its latest change again, and returns that if it was acknowledged. The history has the
+   * change only once, since that is how often it may take effect.
+   */
+  Optional<Request> repeatLastChange() {
+    return lastChange.filter(it -> send(it).reply().isOk());
   }
 
   @Override
@@ -189,7 +256,7 @@ public final class RecordedClient implements Session {
 
   /** Returns a client that has the same connection, but is another process in the history. */
   RecordedClient renamed(String otherName) {
-    return new RecordedClient(otherName, client, timeoutMillis, clock, recorder, counts);
+    return new RecordedClient(otherName, client, timeoutMillis, shared, counts);
   }
 
   private long recordCall(Request request, long nanos) {

@@ -29,6 +29,10 @@ final class Agenda {
     final PlannedFault plan;
     State state = State.WAITING;
     boolean isCalledOff;
+
+    /** Whether it has met any traffic or node. That is known once it has ended. */
+    boolean hasActed;
+
     List<NodeId> victims = List.of();
 
     /** When the system was first seen to serve after the faults above it. */

@@ -14,6 +14,7 @@ import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.Injected;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.PlannedFault.Trigger;
+import io.mq.ctl.chaos.faults.Sight;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.store.EvidenceLog;
@@ -21,6 +22,7 @@ import io.mq.ctl.cluster.trigger.Condition;
 import io.mq.ctl.os.point.Trap;
 import io.mq.ctl.support.ClusterException;
 import io.mq.ctl.support.NodeNames;
+import io.mq.shared.check.Sentence;
 import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.history.HistoryRecorder;
 import io.mq.shared.id.NodeId;
@@ -124,6 +126,9 @@ public final class Nemesis {
   private final Map<Long, Span> spans = new ConcurrentHashMap<>();
 
   private long nextStatusMillis;
+  private long comebackMillis;
+  final Sights sights = new Sights();
+  private volatile boolean hasStandstill;
 
   /** Present if the latest fault at a point was a reset. */
   private Optional<ResetAgain> lastReset = Optional.empty();
@@ -361,6 +366,43 @@ public final class Nemesis {
     log.accept(step.describe());
   }
 
+  /** Records a request of a storm. Thread-safe. */
+  void note(Sentence request) {
+    evidence.add(new Cued.StormRequest(clock.nanos(), request));
+    log.accept(target.system().names().render(request));
+  }
+
+  void note(Cued.Standstill standstill) {
+    evidence.add(standstill);
+    hasStandstill = true;
+  }
+
+  /** Counts a situation for the storm that is running. Thread-safe. */
+  public void see(Sight sight) {
+    sights.add(sight);
+  }
+
+  /** Returns true if a storm has seen a connected majority make no progress. Thread-safe. */
+  public boolean hasStandstill() {
+    return hasStandstill;
+  }
+
+  /** Says how long the user lets the system take to come back, which makes storms more patient. */
+  public void setComebackMillis(long millis) {
+    comebackMillis = millis;
+  }
+
+  /** Returns true if a fault of the schedule is at work beside those of a storm. */
+  boolean hasFaultBesideStorm() {
+    return !armed.isEmpty()
+        || active.stream().anyMatch(it -> it.item().index >= 0)
+        || results.stream().anyMatch(it -> it.has(Impact.DAMAGES));
+  }
+
+  long comebackMillis() {
+    return comebackMillis;
+  }
+
   /** Ends the faults that are due while a storm waits. Returns false if the run is decided. */
   boolean attend() {
     exits.pollIfDue(this::mayEnd);
@@ -568,6 +610,7 @@ public final class Nemesis {
             NodeNames.ids(ended.behind()),
             escapes.getOrDefault(ended.op(), ""),
             Optional.of(endNanos));
+    ended.item().hasActed = result.hasActed();
     String end =
         "ended" + problem + result.describeTraffic().map(text -> "; it " + text).orElse("");
     recorder.endFault(endNanos, ended.op(), plan.name(), end, nodes);

@@ -1,8 +1,11 @@
 package io.mq.ctl.chaos.drive.nemesis;
 
+import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Agenda.Item;
 import io.mq.ctl.chaos.drive.nemesis.RandomTry.Hold;
+import io.mq.ctl.chaos.drive.nemesis.RandomTry.Links;
 import io.mq.ctl.chaos.drive.nemesis.RandomTry.Moment;
+import io.mq.ctl.chaos.drive.nemesis.RandomTry.Order;
 import io.mq.ctl.chaos.drive.nemesis.RandomTry.Step;
 import io.mq.ctl.chaos.drive.nemesis.StormSteps.Missed;
 import io.mq.ctl.chaos.faults.DiskFaults;
@@ -11,17 +14,21 @@ import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.LinkFaults;
 import io.mq.ctl.chaos.faults.PartitionFaults;
 import io.mq.ctl.chaos.faults.ProcessFaults;
+import io.mq.ctl.chaos.faults.Sight;
 import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.checker.workload.ClientFeature;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -37,15 +44,23 @@ final class RandomStorm {
   private static final long FILE_MILLIS = 3_000;
   private static final long MAX_BACKLOG_MILLIS = 2_000;
 
+  /** Single writes get to the next snapshot in this time, if there is one every few hundred. */
+  private static final long IDLE_MILLIS = 6_000;
+
   /** Some faults need not cause an election, so a step waits only for so many election times. */
   private static final int ELECTIONS = 3;
 
   private record Active(FaultKind fault, List<NodeId> nodes, Item item) {}
 
   /** The node that a moment is about, and what was really seen of that moment. */
-  private record Occasion(NodeId node, String words) {}
+  private record Occasion(NodeId node, String words, boolean areLogsEmpty) {
+    Occasion(NodeId node, String words) {
+      this(node, words, false);
+    }
+  }
 
   private final StormSteps steps;
+  private final Operator operator;
   private final Target target;
   private final RandomTry plan;
   private final int round;
@@ -55,8 +70,16 @@ final class RandomStorm {
   private final List<NodeId> nodes;
 
   private NodeId leader;
+  private boolean hasKeptItsFaults = true;
 
-  RandomStorm(StormSteps steps, Target target, RandomTry plan, int round, NodeId leader) {
+  RandomStorm(
+      StormSteps steps,
+      Operator operator,
+      Target target,
+      RandomTry plan,
+      int round,
+      NodeId leader) {
+    this.operator = operator;
     this.steps = steps;
     this.target = target;
     this.plan = plan;
@@ -66,27 +89,111 @@ final class RandomStorm {
   }
 
   void play() throws Missed, InterruptedException {
+    target.load().generator().setHabits(plan.habits());
+    Optional<Item> slow = Optional.empty();
     if (plan.hasSlowLinks()) {
-      steps.delay(nodes, "out", steps.linkMillis(8));
-      steps.note(round, "delay of all links, for the whole try");
+      slow = Optional.of(steps.delay(nodes, "out", steps.linkMillis(8)));
+      steps.note(round, "delay of all links");
     }
     for (Step step : plan.steps()) {
-      RandomGenerator random = new SplittableRandom(step.seed());
-      List<NodeId> order = new ArrayList<>(nodes);
-      Collections.shuffle(order, random);
-      boolean isFirst = step.equals(plan.steps().getFirst());
-      if (isFirst || (active.isEmpty() && step.moment() != Moment.AT_ONCE)) {
-        serve();
-        steps.awaitReplicas(leader);
+      if (step.moment() == Moment.IDLE || step.links() == Links.LOSSY) {
+        // Each of these waits for many round trips.
+        slow.ifPresent(steps::end);
       }
-      target.load().hold(plan.isQuiet() || step.moment() == Moment.READS);
-      List<Active> earlier = List.copyOf(active);
-      Occasion occasion = bringAbout(step.moment(), order, random);
-      Active fault = inject(step.fault(), victims(step, occasion.node(), order), random);
-      note(fault, occasion.words());
-      hold(step, fault, random);
-      // A cut that has brought about the moment stays or ends with the fault.
-      end(it -> !step.stays() && !earlier.contains(it));
+      play(step);
+    }
+  }
+
+  /** Returns false if some step got no leader until all faults were healed. */
+  boolean hasKeptItsFaults() {
+    return hasKeptItsFaults;
+  }
+
+  private void play(Step step) throws Missed, InterruptedException {
+    RandomGenerator random = new SplittableRandom(step.seed());
+    List<NodeId> order = new ArrayList<>(nodes);
+    Collections.shuffle(order, random);
+    boolean isFirst = step.equals(plan.steps().getFirst());
+    if (step.leavesOneBehind() || step.order() == Order.TRANSFER_DURING_FAULT) {
+      // With another node away, no majority would be left for what these wait for.
+      end(_ -> true);
+    }
+    if (isFirst || (active.isEmpty() && step.moment() != Moment.AT_ONCE)) {
+      serve();
+      steps.awaitReplicas(leader);
+    }
+    operator.writeToRepeat();
+    target.load().hold(isWithoutWrites(step));
+    List<Active> earlier = List.copyOf(active);
+    if (step.leavesOneBehind()) {
+      leaveMinorityBehind(order, random);
+    }
+    Occasion occasion = bringAbout(step, order, random);
+    List<NodeId> victims = victims(step, occasion.node(), order);
+    if (step.order() == Order.TRANSFER_BEFORE_FAULT
+        || step.order() == Order.SNAPSHOT_BEFORE_FAULT) {
+      give(step.order(), victims, order);
+    }
+    Active fault = inject(step.fault(), victims, random);
+    note(fault, occasion.words());
+    count(step, occasion, fault);
+    if (step.order() == Order.TRANSFER_DURING_FAULT
+        || step.order() == Order.SNAPSHOT_DURING_FAULT) {
+      give(step.order(), victims, order);
+    }
+    hold(step, fault, random);
+    // A cut that has brought about the moment stays or ends with the fault.
+    end(it -> !step.stays() && !earlier.contains(it));
+    operator.repeatWrites();
+  }
+
+  private boolean isWithoutWrites(Step step) {
+    return plan.isQuiet() || step.moment() == Moment.READS || step.moment() == Moment.IDLE;
+  }
+
+  private void leaveMinorityBehind(List<NodeId> order, RandomGenerator random)
+      throws Missed, InterruptedException {
+    requireLeader();
+    List<NodeId> behind =
+        order.stream().filter(it -> !it.equals(leader)).limit((nodes.size() - 1) / 2).toList();
+    cut(behind, "to leave it behind");
+    commit();
+    steps.sleep(random.nextLong(Math.max(1, steps.electionMillis())));
+  }
+
+  private void count(Step step, Occasion occasion, Active fault) {
+    if (occasion.areLogsEmpty() && step.leavesOneBehind() && fault.nodes().contains(leader)) {
+      see(Sight.EMPTY_LOG_ELECTION);
+    }
+    if (occasion.areLogsEmpty() && fault.fault().has(Impact.RESTARTS)) {
+      see(Sight.EMPTY_LOG_RESTART);
+    }
+  }
+
+  private void see(Sight sight) {
+    steps.sights.add(sight);
+  }
+
+  private void give(Order request, List<NodeId> victims, List<NodeId> order)
+      throws Missed, InterruptedException {
+    if (request == Order.SNAPSHOT_BEFORE_FAULT || request == Order.SNAPSHOT_DURING_FAULT) {
+      var _ = operator.snapshot(free());
+      return;
+    }
+    NodeId old = leader;
+    NodeId successor =
+        Stream.concat(victims.stream(), order.stream())
+            .filter(it -> !it.equals(old))
+            .findFirst()
+            .orElseThrow();
+    if (!free().contains(old) || !operator.transfer(old, successor)) {
+      return;
+    }
+    if (!free().contains(successor)) {
+      see(Sight.DISTURBED_TRANSFER);
+    } else if (steps.leaderWithin(steps.electionMillis(), List.of(successor)).isPresent()) {
+      leader = successor;
+      see(Sight.TRANSFER);
     }
   }
 
@@ -110,9 +217,9 @@ final class RandomStorm {
     steps.sleep(StormSteps.READ_MILLIS);
   }
 
-  private Occasion bringAbout(Moment moment, List<NodeId> order, RandomGenerator random)
+  private Occasion bringAbout(Step step, List<NodeId> order, RandomGenerator random)
       throws Missed, InterruptedException {
-    return switch (moment) {
+    return switch (step.moment()) {
       case AT_ONCE -> new Occasion(leader, "at once");
       case WRITES -> {
         serve();
@@ -129,12 +236,13 @@ final class RandomStorm {
             leader,
             steps.servesAgain(leader) ? "after reads alone" : "after a time without writes");
       }
-      case ELECTION -> {
-        if (plan.mayDelay() && random.nextBoolean()) {
-          yield slowElection(random);
-        }
-        yield plan.mayDelay() && random.nextBoolean() ? secondElection(order, random) : election();
-      }
+      case ELECTION ->
+          switch (step.links()) {
+            case SOUND -> election();
+            case SLOW ->
+                random.nextBoolean() ? slowElection(random) : secondElection(order, random);
+            case LOSSY -> lossyElection(random);
+          };
       case NEW_LEADER -> {
         depose();
         yield awaitLeader()
@@ -143,18 +251,23 @@ final class RandomStorm {
       }
       case CATCH_UP -> {
         NodeId drawn = random.nextBoolean() ? leader : order.getFirst();
-        yield plan.mayDelay() && random.nextBoolean()
-            ? midCatchUp(leaveBehind(drawn, MAX_BACKLOG_MILLIS), random)
-            : catchUp(
-                leaveBehind(drawn, random.nextBoolean() ? 0 : random.nextLong(MAX_BACKLOG_MILLIS)));
+        yield switch (step.links()) {
+          case SOUND ->
+              catchUp(
+                  leaveBehind(
+                      drawn, random.nextInt(3) == 0 ? 0 : random.nextLong(MAX_BACKLOG_MILLIS)));
+          case SLOW -> midCatchUp(leaveBehind(drawn, MAX_BACKLOG_MILLIS), random);
+          case LOSSY -> lossyCatchUp(leaveBehind(drawn, MAX_BACKLOG_MILLIS / 2), random);
+        };
       }
-      case NEW_FILE -> newFile(order);
+      case SNAPSHOT -> snapshot(order);
+      case IDLE -> idle();
     };
   }
 
   private void depose() throws Missed, InterruptedException {
     requireLeader();
-    cut(leader, "to cause an election");
+    cut(List.of(leader), "to cause an election");
     freeMajority();
   }
 
@@ -223,6 +336,80 @@ final class RandomStorm {
     return new Occasion(node, "after an election with a late link");
   }
 
+  /** A lost vote, or a lost first entry of the winner, must only cost time. */
+  private Occasion lossyElection(RandomGenerator random) throws Missed, InterruptedException {
+    requireLeader();
+    Item loss = steps.loseMessages(nodes, "out", random.nextDouble(0.1, 0.4));
+    steps.note(round, "link-reset of all links, so that votes get lost");
+    NodeId node = election().node();
+    steps.sleep(random.nextLong(steps.electionMillis()));
+    steps.end(loss);
+    if (loss.hasActed) {
+      see(Sight.LOSSY_ELECTION);
+    }
+    return new Occasion(node, "after an election on links that lost messages");
+  }
+
+  /**
+   * Loses some of what a returning node is sent or answers, such as a snapshot. The leader stays
+   * until the node has caught up, because a new one would begin afresh.
+   */
+  private Occasion lossyCatchUp(NodeId node, RandomGenerator random)
+      throws Missed, InterruptedException {
+    // A node that is down cannot take a fault, and then returns on sound links.
+    end(it -> it.fault().has(Impact.RESTARTS) && it.nodes().contains(node));
+    Item loss =
+        steps.loseMessages(
+            List.of(node), random.nextInt(4) == 0 ? "out" : "in", random.nextDouble(0.3, 0.7));
+    steps.note(
+        round, "link-reset of " + name(node) + ", so that it loses messages as it catches up");
+    end(_ -> true);
+    steps.awaitFollower(node);
+    var _ =
+        underFullLoad(
+            random.nextLong(2 * steps.electionMillis(), 4 * steps.electionMillis()), Stream::empty);
+    steps.end(loss);
+    if (loss.hasActed) {
+      see(Sight.LOSSY_CATCH_UP);
+    }
+    serve();
+    steps.awaitReplicas(leader);
+    return new Occasion(node, "after " + name(node) + " caught up on links that lost messages");
+  }
+
+  /** Stops all requests just when the logs end at a snapshot. Reads may go through a log, too. */
+  private Occasion idle() throws Missed, InterruptedException {
+    serve();
+    steps.holdReads(true);
+    boolean areLogsEmpty = steps.writesEnd(free()) && operator.supports(ClientFeature.SNAPSHOT);
+    if (areLogsEmpty) {
+      // The followers learn of the last commit only with the next heartbeat.
+      steps.sleep(steps.electionMillis() / 2);
+      areLogsEmpty = operator.snapshot(free());
+    } else {
+      areLogsEmpty = writeUntilSnapshot();
+      steps.sleep(steps.electionMillis() / 2);
+    }
+    steps.holdReads(false);
+    return new Occasion(
+        leader,
+        areLogsEmpty ? "while the logs ended at a snapshot" : "while no client was active",
+        areLogsEmpty);
+  }
+
+  private boolean writeUntilSnapshot() throws Missed, InterruptedException {
+    var _ = steps.snapshots.takeTakers();
+    RunClock wait = RunClock.startNow();
+    while (steps.snapshots.hasSeenAny()
+        && wait.millis() < IDLE_MILLIS
+        && steps.commitsWithin(steps.electionMillis(), leader)) {
+      if (steps.snapshots.takeTakers().contains(leader)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private long partOfElection(double part) {
     return Math.min((long) (steps.electionMillis() * part), Effect.MAX_MILLIS);
   }
@@ -230,7 +417,7 @@ final class RandomStorm {
   /** Returns a node that is missing some writes, and still has its fault. */
   private NodeId leaveBehind(NodeId drawn, long backlogMillis) throws Missed, InterruptedException {
     if (active.isEmpty()) {
-      cut(drawn, "to leave it behind");
+      cut(List.of(drawn), "to leave it behind");
       // If it leads, its log then ends with entries that must be replaced.
       steps.flood(drawn);
     }
@@ -267,17 +454,24 @@ final class RandomStorm {
             : "after " + name(node) + " returned");
   }
 
-  private Occasion newFile(List<NodeId> order) throws Missed, InterruptedException {
+  private Occasion snapshot(List<NodeId> order) throws Missed, InterruptedException {
     serve();
+    var _ = steps.snapshots.takeTakers();
     Map<NodeId, DataFiles> files = new LinkedHashMap<>();
     for (NodeId node : order) {
       Optional<Path> folder = target.system().disks().flatMap(it -> it.folderOf(node));
       folder.ifPresent(it -> files.put(node, new DataFiles(it)));
     }
-    return underFullLoad(
-            files.isEmpty() ? 0 : FILE_MILLIS,
-            () -> files.keySet().stream().filter(it -> files.get(it).hasReplacedOne()))
-        .map(it -> new Occasion(it, "just after " + name(it) + " replaced or removed a file"))
+    Supplier<Stream<NodeId>> takers =
+        () -> {
+          Set<NodeId> logged = steps.snapshots.takeTakers();
+          return order.stream()
+              .filter(it ->
+                  logged.contains(it) || (files.containsKey(it) && files.get(it).hasReplacedOne()));
+        };
+    return underFullLoad(files.isEmpty() && !steps.snapshots.hasSeenAny() ? 0 : FILE_MILLIS, takers)
+        .map(it ->
+            new Occasion(it, "just after " + name(it) + " logged a snapshot or replaced a file"))
         .orElse(new Occasion(leader, "after writes"));
   }
 
@@ -292,8 +486,16 @@ final class RandomStorm {
   }
 
   private List<NodeId> victims(Step step, NodeId node, List<NodeId> order) {
-    List<NodeId> others = order.stream().filter(it -> !it.equals(node)).toList();
-    return switch (step.victims()) {
+    // Those that are away already come last, or a minority would leave no majority to wait for.
+    List<NodeId> others =
+        order.stream()
+            .filter(it -> !it.equals(node))
+            .sorted(Comparator.comparing(it -> !free().contains(it)))
+            .toList();
+    // Each node tears its own next write, and the last ones would get none.
+    return switch (step.fault().equals(DiskFaults.TORN_TAIL)
+        ? RandomTry.Victims.THAT_NODE
+        : step.victims()) {
       case THAT_NODE -> List.of(node);
       case ITS_MINORITY ->
           Stream.concat(Stream.of(node), others.stream()).limit((nodes.size() - 1) / 2).toList();
@@ -307,10 +509,8 @@ final class RandomStorm {
     return fault.equals(PartitionFaults.PARTITION) || fault.equals(PartitionFaults.ONE_WAY);
   }
 
-  private void cut(NodeId node, String purpose) throws Missed {
-    active.add(
-        new Active(
-            PartitionFaults.PARTITION, List.of(node), steps.begin("partition", List.of(node))));
+  private void cut(List<NodeId> side, String purpose) throws Missed {
+    active.add(new Active(PartitionFaults.PARTITION, side, steps.begin("partition", side)));
     note(active.getLast(), purpose);
   }
 
@@ -324,6 +524,15 @@ final class RandomStorm {
       item = steps.delay(victims, direction, partOfElection(random.nextDouble(0.5, ELECTIONS)));
     } else if (fault.equals(PartitionFaults.ONE_WAY)) {
       item = steps.begin(fault.name(), victims, Map.of("direction", direction));
+    } else if (fault.equals(LinkFaults.RESET)) {
+      item =
+          steps.loseMessages(
+              victims, direction, random.nextBoolean() ? 1 : random.nextDouble(0.2, 0.6));
+    } else if (fault.equals(DiskFaults.TORN_TAIL)) {
+      item = steps.begin(fault.name(), victims);
+      Supplier<Stream<NodeId>> torn =
+          () -> victims.stream().filter(target.system().stopped()::contains);
+      underFullLoad(ELECTIONS * steps.electionMillis(), torn).ifPresent(_ -> see(Sight.TORN_WRITE));
     } else if (fault.equals(DiskFaults.POWER_LOSS)) {
       item = steps.begin(fault.name(), victims, Map.of("tells", "all"));
     } else {
@@ -344,7 +553,7 @@ final class RandomStorm {
 
   private void hold(Step step, Active fault, RandomGenerator random)
       throws Missed, InterruptedException {
-    if (step.moment() != Moment.READS && !plan.isQuiet()) {
+    if (!isWithoutWrites(step)) {
       steps.flood(leader);
     }
     boolean leavesMajority = 2 * fault.nodes().size() < nodes.size();
@@ -353,7 +562,13 @@ final class RandomStorm {
       steps.sleep(fault.fault().has(Impact.RESTARTS) ? 0 : (long) (random.nextDouble() * longest));
       end(fault::equals);
     }
-    if (step.hold() != Hold.BRIEFLY && awaitLeader() && step.hold() == Hold.UNTIL_COMMIT) {
+    if (step.hold() == Hold.BRIEFLY) {
+      return;
+    }
+    requireLeader();
+    if (step.hold() == Hold.UNTIL_COMMIT) {
+      // A new leader answers reads first, and may do so before it has committed anything.
+      steps.sleep(random.nextBoolean() ? StormSteps.READ_MILLIS : 0);
       commit();
       steps.sleep(StormSteps.READ_MILLIS);
     }
@@ -369,6 +584,20 @@ final class RandomStorm {
 
   private void requireLeader() throws Missed, InterruptedException {
     if (!awaitLeader()) {
+      demandProgress();
+    }
+  }
+
+  /**
+   * Gives the connected majority all its time, and heals everything only if none can be demanded.
+   */
+  private void demandProgress() throws Missed, InterruptedException {
+    end(it -> !new Connectivity.Fault(it.fault(), it.nodes()).isComplete());
+    Optional<NodeId> seen = steps.liveness.awaitCommit();
+    if (seen.isPresent()) {
+      leader = seen.get();
+    } else {
+      hasKeptItsFaults &= active.isEmpty();
       heal();
     }
   }
@@ -389,7 +618,7 @@ final class RandomStorm {
       }
       requireLeader();
     }
-    heal();
+    demandProgress();
     steps.commit(leader);
   }
 

@@ -9,9 +9,12 @@ import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.ProcessFaults;
+import io.mq.ctl.chaos.faults.Sight;
 import io.mq.ctl.chaos.faults.Situation;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.checker.workload.ClientFeature;
+import io.mq.ctl.checker.workload.Habit;
 import io.mq.shared.fault.Effect;
 import io.mq.shared.id.NodeId;
 import java.util.ArrayList;
@@ -27,8 +30,8 @@ import java.util.stream.Stream;
  * Brings about one {@link Situation} again and again, with ordinary faults. Each fault lasts until
  * the system has reacted, and other times are parts of its measured election time.
  *
- * <p>A storm judges nothing. A correct system survives these faults in any order, so a step that is
- * badly aimed costs only time.
+ * <p>A correct system survives these faults in any order, so a step that is badly aimed costs only
+ * time. Where a step waits in vain, {@link Liveness} holds the situation before it is healed.
  */
 final class Storm {
 
@@ -42,9 +45,16 @@ final class Storm {
 
   private final long seed;
   private final List<FaultKind> allowed;
+  private final List<Sight> aims;
+  private final Operator operator;
 
-  private Storm(StormSteps steps, Target target, PlannedFault fault) {
+  /** What the first try that was cut short has waited for. */
+  private Optional<String> awaited = Optional.empty();
+
+  private Storm(StormSteps steps, Operator operator, Target target, PlannedFault fault) {
     this.steps = steps;
+    this.operator = operator;
+    aims = fault.settings().get(StormFault.AIMS);
     this.target = target;
     seed = fault.settings().get(StormFault.VARIANT);
     random = new SplittableRandom(seed);
@@ -56,31 +66,69 @@ final class Storm {
       throws InterruptedException {
     Situation situation = StormFault.of(fault).orElseThrow();
     StormSteps steps = new StormSteps(nemesis, target, clock);
-    Storm storm = new Storm(steps, target, fault);
+    Storm storm = new Storm(steps, new Operator(steps, nemesis, target), target, fault);
+    var _ = storm.takeCounts();
     long endMillis = clock.millis() + fault.forMillis();
     int tries = 0;
     int reached = 0;
     try {
+      NodeId leader = steps.settle();
       do {
-        NodeId leader = steps.settle();
-        if (tries > 0) {
-          steps.awaitReplicas(leader);
-        }
         tries++;
         reached += storm.reaches(situation, leader, tries) ? 1 : 0;
+        // The next try, and the final reads, should meet a leader at each node.
+        leader = steps.settle();
+        steps.awaitReplicas(leader);
       } while (clock.millis() < endMillis);
-      // The final reads should meet a leader at each node.
-      var _ = steps.settle();
     } catch (Missed e) {
-      // The recovery at the end of the run judges a system that does not settle, or a replica
-      // that the last try has left stuck.
+      // The recovery at the end of the run judges a system that does not settle.
+      storm.missed(e);
+    } finally {
+      target.load().generator().setHabits(Habit.USUAL);
     }
-    return new Cued.Stormed(clock.nanos(), situation, tries, reached, steps.elections());
+    return new Cued.Stormed(
+        clock.nanos(),
+        situation,
+        tries,
+        reached,
+        steps.elections(),
+        Optional.of(storm.takeCounts()),
+        storm.awaited);
+  }
+
+  private void missed(Missed step) {
+    awaited = awaited.or(() -> Optional.of(step.getMessage()));
+  }
+
+  /** Returns what was seen since the last call, of the situations that this workload can have. */
+  private List<Sight.Count> takeCounts() {
+    var _ = steps.snapshots.takeTakers();
+    boolean hasRegisters = target.load().generator().hasRegisters();
+    List<FaultKind> faults = StormFault.supportedSteps(target.system().traits());
+    List<Sight.Count> counts = new ArrayList<>();
+    for (Sight sight : Sight.values()) {
+      int times =
+          switch (sight) {
+            case DELETED_KEY -> target.load().takeUses(ClientFeature.DELETE);
+            case LARGE_VALUE -> target.load().takeUses(ClientFeature.PADDING);
+            default -> steps.sights.take(sight);
+          };
+      boolean isPossible = times > 0 || operator.mayShow(sight, faults);
+      boolean needsRegisters =
+          sight == Sight.DELETED_KEY
+              || sight == Sight.REPEATED_WRITE
+              || (sight == Sight.LARGE_VALUE && !isPossible);
+      if (hasRegisters || !needsRegisters) {
+        counts.add(new Sight.Count(sight, times, isPossible));
+      }
+    }
+    return counts;
   }
 
   private boolean reaches(Situation situation, NodeId leader, int round)
       throws InterruptedException {
     boolean isReached = true;
+    target.load().generator().setHabits(RandomTry.habitsOfScript(seed, round));
     try {
       steps.commit(leader);
       steps.sleep(READ_MILLIS);
@@ -89,8 +137,8 @@ final class Storm {
         case RANDOM -> randomSteps(leader, round);
         case QUICK_LEADERS -> quickLeaders(measured(leader));
         case STALE_LOG -> staleLog(leader);
-        case BLACKOUT -> blackout(leader);
-        case SHORT_LOG -> shortLog(measured(leader));
+        case BLACKOUT -> play(RandomTry.blackout(seed, round), round, leader);
+        case SHORT_LOG -> play(RandomTry.shortLog(seed, round), round, measured(leader));
         case VOTER_RESTART -> voterRestart(measured(leader));
         case PARTIAL_CUT -> partialCut(measured(leader));
         case STAGGERED_STOPS -> staggeredStops();
@@ -107,11 +155,24 @@ final class Storm {
       }
     } catch (Missed e) {
       isReached = false;
+      missed(e);
+      demandProgress();
     }
     steps.endAllBut();
     steps.holdReads(false);
     target.load().hold(false);
     return isReached;
+  }
+
+  /**
+   * A step that has waited in vain may have met a deadlock, which the end of its faults would cure.
+   */
+  private void demandProgress() throws InterruptedException {
+    try {
+      var _ = steps.liveness.awaitCommit();
+    } catch (Missed e) {
+      // It has recorded what it could prove, and the try is over either way.
+    }
   }
 
   private void randomSteps(NodeId leader, int round) throws Missed, InterruptedException {
@@ -124,11 +185,23 @@ final class Storm {
     }
     RandomStorm storm =
         new RandomStorm(
-            steps, target, RandomTry.draw(allowed, seed, round), round, measured(leader));
+            steps,
+            operator,
+            target,
+            RandomTry.draw(allowed, aims, seed, round),
+            round,
+            measured(leader));
     storm.play();
     if (allowed.contains(ProcessFaults.PAUSE) && round % 2 == 1) {
       storm.oversleep();
     }
+  }
+
+  /** Plays a storm that is only a fixed choice of the parts of the random one. */
+  private void play(RandomTry parts, int round, NodeId leader) throws Missed, InterruptedException {
+    RandomStorm storm = new RandomStorm(steps, operator, target, parts, round, leader);
+    storm.play();
+    StormSteps.require(storm.hasKeptItsFaults(), "a leader while its faults lasted");
   }
 
   /** Causes an election unless its time is known, and returns the leader. */
@@ -235,14 +308,6 @@ final class Storm {
     serve(steps.successor(without(List.of(third))));
   }
 
-  private void shortLog(NodeId leader) throws Missed, InterruptedException {
-    List<NodeId> behind = followers(leader);
-    Item cut = cut(behind);
-    steps.commit(leader);
-    steps.sleep(random.nextLong(steps.electionMillis()));
-    replace(leader, cut, behind);
-  }
-
   /** Cuts off a leader as some nodes return, so that no majority is left without them. */
   private void replace(NodeId leader, Item fault, List<NodeId> returning)
       throws Missed, InterruptedException {
@@ -308,7 +373,7 @@ final class Storm {
     steps.end(sleep);
     serve(steps.anyLeader(without(List.of(winner))));
     // The sleepers can ask only for the term after their own.
-    StormSteps.require(isNextTerm);
+    StormSteps.require(isNextTerm, "an election that takes only one term");
   }
 
   private void partialCut(NodeId leader) throws Missed, InterruptedException {
@@ -351,14 +416,6 @@ final class Storm {
     var _ = steps.leaderWithin(2 * steps.electionMillis(), without(List.of(next)));
     steps.end(link);
     serve(steps.anyLeader(without(List.of(next))));
-  }
-
-  private void blackout(NodeId leader) throws Missed, InterruptedException {
-    steps.flood(leader);
-    steps.commit(leader);
-    Item loss = steps.begin("power-loss", target.all(), Map.of("tells", "all"));
-    steps.end(loss);
-    serve(steps.anyLeader(target.all()));
   }
 
   private void staggeredStops() throws Missed, InterruptedException {

@@ -3,9 +3,13 @@ package io.mq.ctl.chaos.drive.nemesis;
 import io.mq.ctl.chaos.drive.load.AimedClients;
 import io.mq.ctl.chaos.drive.load.RunClock;
 import io.mq.ctl.chaos.drive.nemesis.Agenda.Item;
+import io.mq.ctl.chaos.drive.system.Need;
 import io.mq.ctl.chaos.events.Cued;
+import io.mq.ctl.chaos.events.obstacle.Obstacle;
+import io.mq.ctl.chaos.faults.LinkFaults;
 import io.mq.ctl.chaos.faults.PlannedFault;
 import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.checker.workload.Habit;
 import io.mq.ctl.cluster.admin.NodeStatus;
 import io.mq.ctl.cluster.admin.SystemStatus;
 import io.mq.ctl.support.NodeNames;
@@ -32,7 +36,13 @@ import java.util.stream.Stream;
 final class StormSteps {
 
   /** The system has not done what a step waited for. That ends one try, and is no finding. */
-  static final class Missed extends Exception {}
+  static final class Missed extends Exception {
+
+    /** Takes words that follow "waiting for". */
+    Missed(String awaited) {
+      super(awaited);
+    }
+  }
 
   /** Failure detectors take up to a minute by default. */
   private static final long MAX_WAIT_MILLIS = 70_000;
@@ -57,12 +67,20 @@ final class StormSteps {
   private final RunClock clock;
   private final AimedClients clients;
   private final List<Item> active = new ArrayList<>();
+  private final Map<Item, Connectivity.Fault> faults = new HashMap<>();
+  private final Map<Item, Long> beganMillis = new HashMap<>();
+  final Liveness liveness;
+  final SnapshotSigns snapshots;
+  final Sights sights;
   private final Map<Item, List<NodeId>> paused = new HashMap<>();
   private final Replicas replicas = new Replicas();
   private Optional<NodeStatus> leader = Optional.empty();
   private int elections;
   private long latestFaultMillis;
   private boolean holdsReads;
+  private boolean hasCommittedWithoutAll;
+  private boolean hasChangedMembers;
+  private long longestOutageMillis;
 
   /** The shortest time from cutting a leader off until another was seen; 0 until that is known. */
   private long electionMillis;
@@ -72,6 +90,9 @@ final class StormSteps {
     this.target = target;
     this.clock = clock;
     clients = target.load().aimed();
+    liveness = new Liveness(this, nemesis, target, clock);
+    sights = nemesis.sights;
+    snapshots = new SnapshotSigns(target.system()::logFiles, sights);
   }
 
   int elections() {
@@ -97,8 +118,11 @@ final class StormSteps {
         PlannedFault.at(0, kind, kind.equals("partition") ? names + " | rest" : names, 0);
     latestFaultMillis = clock.millis();
     Item item = nemesis.beginStep(plan.with(plan.kind().read(settings)));
-    require(item.state == Agenda.State.ACTIVE);
+    hasChangedMembers |= plan.needs(Need.MEMBERS);
+    require(item.state == Agenda.State.ACTIVE, "the fault " + kind + " to take effect");
     active.add(item);
+    faults.put(item, new Connectivity.Fault(plan.kind(), nodes));
+    beganMillis.put(item, latestFaultMillis);
     if (kind.equals("pause")) {
       paused.put(item, nodes);
     }
@@ -108,6 +132,49 @@ final class StormSteps {
   Item delay(List<NodeId> nodes, String direction, long millis) throws Missed {
     return begin(
         "delay", nodes, Map.of("direction", direction, "delayMillis", Long.toString(millis)));
+  }
+
+  /** Loses some messages of some nodes, each with the connection that it was on. */
+  Item loseMessages(List<NodeId> nodes, String direction, double share) throws Missed {
+    return begin(
+        LinkFaults.RESET.name(),
+        nodes,
+        Map.of("direction", direction, "rate", Math.round(100 * share) + "%"));
+  }
+
+  /** Returns the majority that is up and connected, if all other nodes are down or cut off. */
+  Optional<List<NodeId>> connected() {
+    return Connectivity.majority(
+        target.all(),
+        active.stream().filter(it -> it.state != Agenda.State.OVER).map(faults::get).toList());
+  }
+
+  void endPartialFaults() {
+    endAllBut(active.stream().filter(it -> faults.get(it).isComplete()).toArray(Item[]::new));
+  }
+
+  /** Returns true once a write was acknowledged while some node was down or cut off. */
+  boolean hasCommittedWithoutAll() {
+    return hasCommittedWithoutAll;
+  }
+
+  boolean hasChangedMembers() {
+    return hasChangedMembers;
+  }
+
+  /** Returns the length of the longest fault that has ended in this storm. */
+  long longestOutageMillis() {
+    noteEnds();
+    return longestOutageMillis;
+  }
+
+  private void noteEnds() {
+    for (Item item : active) {
+      Long began = item.state == Agenda.State.OVER ? beganMillis.remove(item) : null;
+      if (began != null) {
+        longestOutageMillis = Math.max(longestOutageMillis, clock.millis() - began);
+      }
+    }
   }
 
   long linkMillis(int partsOfElection) {
@@ -148,18 +215,24 @@ final class StormSteps {
     readBeforeResuming(fault);
     fault.isCalledOff = true;
     var _ = nemesis.attend();
+    noteEnds();
   }
 
   void endAllBut(Item... kept) {
     active.stream().filter(it -> !List.of(kept).contains(it)).forEach(this::readBeforeResuming);
     active.forEach(it -> it.isCalledOff |= !List.of(kept).contains(it));
     var _ = nemesis.attend();
+    noteEnds();
   }
 
-  static void require(boolean holds) throws Missed {
+  static void require(boolean holds, String awaited) throws Missed {
     if (!holds) {
-      throw new Missed();
+      throw new Missed(awaited);
     }
+  }
+
+  private void attend() throws Missed {
+    require(nemesis.attend(), "its next step, when the run was decided");
   }
 
   void holdReads(boolean holds) {
@@ -177,9 +250,9 @@ final class StormSteps {
       if (clock.millis() - start >= millis) {
         return false;
       }
-      require(nemesis.attend());
+      attend();
       target.load().adapt(false);
-      if (!holdsReads) {
+      if (!holdsReads && target.load().generator().has(Habit.READ_EVERYWHERE)) {
         clients.read(target.all().size());
       }
       // A slow system needs no quick reaction, and each look costs it a request.
@@ -228,8 +301,8 @@ final class StormSteps {
     long term = term();
     require(
         within(
-            patience(),
-            () -> sees(status(among).filter(it -> it.term() == 0 || it.term() > term))));
+            patience(), () -> sees(status(among).filter(it -> it.term() == 0 || it.term() > term))),
+        "a new leader");
     return leader.orElseThrow().id();
   }
 
@@ -243,8 +316,18 @@ final class StormSteps {
 
   /** Waits for a leader of any term, because restarted nodes may have forgotten theirs. */
   NodeId anyLeader(List<NodeId> among) throws Missed, InterruptedException {
-    require(within(START_MILLIS, () -> sees(status(among))));
+    if (!within(patience(), () -> sees(status(among)))) {
+      // Nodes may need long to start, and none of that time counts for a standstill.
+      if (connected().filter(among::containsAll).isPresent()) {
+        var _ = liveness.awaitCommit();
+      }
+      require(within(START_MILLIS, () -> sees(status(among))), "a leader");
+    }
     return leader.orElseThrow().id();
+  }
+
+  Optional<NodeId> leaderAmong(List<NodeId> nodes) {
+    return sees(status(nodes)) ? leader.map(NodeStatus::id) : Optional.empty();
   }
 
   /** Waits until one of some nodes leads, unless it has only not heard of a later term yet. */
@@ -268,26 +351,28 @@ final class StormSteps {
   }
 
   void awaitUp(List<NodeId> nodes) throws Missed, InterruptedException {
-    require(within(START_MILLIS, () -> areUp(nodes)));
+    require(within(START_MILLIS, () -> areUp(nodes)), "the nodes to answer");
   }
 
   boolean areUpSoon(List<NodeId> nodes) throws Missed, InterruptedException {
     return within(patience(), () -> areUp(nodes));
   }
 
-  private boolean areUp(List<NodeId> nodes) {
+  boolean areUp(List<NodeId> nodes) {
     return status(nodes).allMatch(it -> it.state().isPresent());
   }
 
   /** Waits until all faults are over, and all nodes are up under one leader. Returns that. */
   NodeId settle() throws Missed, InterruptedException {
-    require(nemesis.attend());
+    attend();
     long start = clock.millis();
     require(
         within(
             Math.max(START_MILLIS, patience()),
             () -> {
+              noteEnds();
               active.removeIf(it -> it.state == Agenda.State.OVER);
+              faults.keySet().retainAll(active);
               List<NodeStatus> all = status(target.all()).toList();
               // A node in another term tends to cause an election. But some programs never agree on
               // one.
@@ -299,31 +384,49 @@ final class StormSteps {
                       .allMatch(it ->
                           it.state().isPresent()
                               && (!wantsOneTerm || it.term() == 0 || it.term() == term()));
-            }));
+            }),
+        "all nodes to follow one leader");
     return leader.orElseThrow().id();
   }
 
   /**
-   * Waits until each replica that used to keep up has caught up. An election cures many a replica
-   * that is stuck, so a try must end there, and leave the judgement to the recovery of the run.
+   * Waits until each connected replica that used to keep up has caught up. An election cures many a
+   * replica that is stuck, so no further fault may come before that.
    */
   void awaitReplicas(NodeId leader) throws Missed, InterruptedException {
     replicas.forgetGoal();
-    require(
-        within(
-            patience(),
-            () -> {
-              boolean isBehind = replicas.behind(target.system().recentStatus()).isPresent();
-              if (isBehind && clients.isIdle(index(leader))) {
-                var _ = clients.write(index(leader));
-              }
-              return !isBehind;
-            }));
+    List<NodeId> nodes = connected().orElse(List.of());
+    Supplier<Optional<NodeId>> straggler =
+        () ->
+            replicas
+                .behind(new SystemStatus(status(nodes).toList()))
+                .flatMap(Obstacle::node)
+                .flatMap(NodeId::parse);
+    BooleanSupplier haveAllCaughtUp =
+        () -> {
+          boolean isBehind = straggler.get().isPresent();
+          if (isBehind && clients.isIdle(index(leader))) {
+            var _ = clients.write(index(leader));
+          }
+          return !isBehind;
+        };
+    // Each round of this loop has seen a node apply more, and a few of those count as catching up.
+    while (!within(patience(), haveAllCaughtUp)) {
+      Optional<NodeId> node = straggler.get();
+      if (node.isPresent()) {
+        liveness.awaitApplying(node.get());
+      }
+    }
   }
 
   /** Writes at a node until that is acknowledged. */
   void commit(NodeId node) throws Missed, InterruptedException {
-    require(commitsWithin(patience(), node));
+    require(commitsWithin(patience(), node), "an acknowledged write");
+  }
+
+  /** Begins a write; empty if all writers of the node are busy. */
+  Optional<Future<Boolean>> write(NodeId node) {
+    return clients.write(index(node));
   }
 
   boolean commitsWithin(long millis, NodeId node) throws Missed, InterruptedException {
@@ -331,6 +434,7 @@ final class StormSteps {
     while (clock.millis() < end) {
       Optional<Future<Boolean>> write = clients.write(index(node));
       if (write.isPresent() && within(millis, write.get()::isDone) && write.get().resultNow()) {
+        hasCommittedWithoutAll |= connected().filter(it -> !it.equals(target.all())).isPresent();
         return true;
       }
       sleep(5 * POLL_MILLIS);
@@ -383,10 +487,10 @@ final class StormSteps {
   void quiet(NodeId node) throws Missed, InterruptedException {
     target.load().hold(true);
     flood(node);
-    require(within(START_MILLIS, () -> clients.isIdle(index(node))));
+    require(within(START_MILLIS, () -> clients.isIdle(index(node))), "the answers to its writes");
   }
 
-  private int index(NodeId node) {
+  int index(NodeId node) {
     return Math.max(0, target.all().indexOf(node));
   }
 }

@@ -26,6 +26,7 @@ import io.mq.ctl.chaos.events.Recovery;
 import io.mq.ctl.chaos.events.obstacle.Obstacle;
 import io.mq.ctl.chaos.faults.FaultKind.Impact;
 import io.mq.ctl.chaos.faults.PlannedFault;
+import io.mq.ctl.chaos.faults.Sight;
 import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.chaos.judge.DiskFindings;
@@ -99,6 +100,7 @@ public final class ChaosRun {
     this.hasProof =
         () ->
             bugs.hasMatch()
+                || hasStandstill()
                 || (endsEarly
                     && (check.hasProof() || raft.hasProof() || !monitor.breaches().isEmpty()));
     this.run = run;
@@ -128,6 +130,14 @@ public final class ChaosRun {
             condition -> condition.holds(monitor.facts().with(tally.outcomes())),
             hasProof,
             run.log());
+    long ofSearch = run.site().use().startMillis();
+    nemesis.setComebackMillis(
+        ofSearch > 0 ? ofSearch : run.trial().limits().patience().recoveryMillis());
+    raft.countTruncations(() -> nemesis.see(Sight.TRUNCATED_LOG));
+  }
+
+  private boolean hasStandstill() {
+    return nemesis.hasStandstill();
   }
 
   /**

@@ -63,6 +63,8 @@ final class RaftWatch implements AutoCloseable {
   private final Set<Object> told = new HashSet<>();
 
   private Supplier<List<Nemesis.Span>> faults = List::of;
+  private final Truncations truncations = new Truncations();
+  private Runnable onTruncation = () -> {};
   private volatile boolean hasProof;
   private Optional<Writer> out = Optional.empty();
   private Optional<IOException> failure = Optional.empty();
@@ -80,6 +82,11 @@ final class RaftWatch implements AutoCloseable {
   void start(Supplier<List<Nemesis.Span>> begun) {
     faults = begun;
     thread.start();
+  }
+
+  /** Takes what counts the logs that lose their ends. Call it before {@link #start}. */
+  void countTruncations(Runnable count) {
+    onTruncation = count;
   }
 
   /** Takes what a node has announced by itself. Thread-safe. */
@@ -131,6 +138,9 @@ final class RaftWatch implements AutoCloseable {
     long start = RaftAnswers.epochNanos(clock.start());
     for (RaftState state : batch.states()) {
       add(new RaftEvent.Report(state.at(state.askedNanos() - start, state.nanos() - start)));
+      if (truncations.isShownBy(state)) {
+        onTruncation.run();
+      }
     }
     for (RaftEvent event : news) {
       add(event);

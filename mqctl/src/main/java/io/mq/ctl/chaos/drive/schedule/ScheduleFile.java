@@ -228,10 +228,13 @@ public final class ScheduleFile {
       if (nodes.isPresent() && !List.of("all", "random").contains(selectors(nodes.get()))) {
         throw new ConfigException(nodes.get().place() + "a storm chooses its own nodes; remove it");
       }
-      Optional<ConfigValue> steps = fault.field(StormFault.STEPS.name());
       Optional<ConfigValue> situation = fault.field(StormFault.SITUATION.name());
-      if (steps.isPresent() && !situation.map(ConfigValue::written).orElse("").equals("random")) {
-        throw new ConfigException(steps.get().place() + "requires situation: random");
+      boolean isRandom = situation.map(ConfigValue::written).orElse("").equals("random");
+      for (String name : List.of(StormFault.STEPS.name(), StormFault.AIMS.name())) {
+        Optional<ConfigValue> field = fault.field(name);
+        if (field.isPresent() && !isRandom) {
+          throw new ConfigException(field.get().place() + "requires situation: random");
+        }
       }
     }
   }

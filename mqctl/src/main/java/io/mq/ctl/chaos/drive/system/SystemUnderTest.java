@@ -82,6 +82,12 @@ public interface SystemUnderTest extends Connector, AutoCloseable {
     /** Transfers the leadership, and returns the new leader. */
     NodeId transferLeader();
 
+    /** Asks a leader to hand over to a node, and returns false if it has not begun to. */
+    boolean askForTransfer(NodeId leader, NodeId successor);
+
+    /** Makes a node take a snapshot, and returns false if it has not. */
+    boolean takeSnapshot(NodeId node);
+
     /** Makes nodes start an election at the same time, and returns those that did. */
     List<NodeId> startElections(List<NodeId> nodes);
 

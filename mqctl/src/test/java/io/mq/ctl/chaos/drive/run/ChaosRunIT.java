@@ -295,7 +295,7 @@ class ChaosRunIT {
     RunVerdict verdict = run(system, oneRandomTry("pause", 7), new Patience(500, 250)).verdict();
 
     assertTrue(
-        new VerdictText(verdict).reason().contains("does not catch up"),
+        new VerdictText(verdict).reason().contains("applied nothing for"),
         new VerdictText(verdict).reason() + log);
   }
 
@@ -311,9 +311,23 @@ class ChaosRunIT {
     RunVerdict verdict = run(system, schedule, new Patience(500, 250)).verdict();
 
     assertTrue(
-        new VerdictText(verdict).reason().contains("does not catch up"),
+        new VerdictText(verdict).reason().contains("applied nothing for"),
         new VerdictText(verdict).reason() + log);
     assertTrue(log.toString().contains("storm far-behind: 1 try"), log.toString());
+  }
+
+  @Test
+  void a_majority_without_a_leader_is_held_and_recorded_although_healing_would_cure_it()
+      throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.SECOND_ELECTION_NEEDS_ALL_NODES);
+    system.hasRoles = true;
+
+    RunVerdict verdict =
+        run(system, oneRandomTry("partition", 1), new Patience(500, 250)).verdict();
+
+    String reason = new VerdictText(verdict).reason();
+    assertTrue(reason.contains("were up and connected, but had no leader for"), reason + log);
+    assertTrue(system.isUndisturbed());
   }
 
   @Test
@@ -338,8 +352,8 @@ class ChaosRunIT {
 
   @ParameterizedTest
   @CsvSource({
-    "11, so that elections overlap, after an election on slow links",
-    "6, to leave it behind, after n. returned"
+    "31, so that elections overlap, after an election on slow links",
+    "12, to leave it behind, after n. returned"
   })
   void the_random_storm_strikes_after_a_slow_election_and_as_a_node_returns(
       int variant, String preparation, String moment) throws Exception {

@@ -18,6 +18,14 @@ final class FakeRoles {
   /** More than one, as after split votes. */
   int termsPerElection = 1;
 
+  NodeId leader() {
+    return leader;
+  }
+
+  boolean hasElected() {
+    return term > 1;
+  }
+
   void apply() {
     applied++;
   }

@@ -58,6 +58,7 @@ public final class FakeSystem implements SystemUnderTest {
     KEEPS_FAULTS_AT_FIRST,
     PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
     CUT_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
+    SECOND_ELECTION_NEEDS_ALL_NODES,
     N1_DOES_NOT_START_AGAIN,
     N2_CANNOT_BE_ADDED_AGAIN,
     N3_REFUSES_ALL_AFTER_A_STOP
@@ -75,6 +76,7 @@ public final class FakeSystem implements SystemUnderTest {
   private int deliveries;
   private int failuresToClear;
   private boolean hadFault;
+  private boolean isDeadlocked;
   private boolean forgetsNextMessage;
   private volatile boolean wasN3Stopped;
 
@@ -139,7 +141,11 @@ public final class FakeSystem implements SystemUnderTest {
   @Override
   public synchronized SystemStatus status() {
     List<NodeId> free = nodes().stream().filter(it -> !paused.contains(it) && !isCut(it)).toList();
-    if (2 * free.size() > NODES) {
+    boolean needsAll = bugs.contains(Bug.SECOND_ELECTION_NEEDS_ALL_NODES) && roles.hasElected();
+    if (needsAll && free.size() < NODES && !free.contains(roles.leader())) {
+      isDeadlocked = true;
+    } else if (2 * free.size() > NODES) {
+      isDeadlocked = false;
       roles.elect(free);
     }
     List<NodeStatus> all = new ArrayList<>();
@@ -216,7 +222,7 @@ public final class FakeSystem implements SystemUnderTest {
   private synchronized Reply perform(Operation.Kind kind, String key, String value) {
     boolean hangs = bugs.contains(Bug.STOPS_SERVING) && topics.size() == 2;
     Deque<String> topic = topics.get(key);
-    if (hangs || 2 * (stopped.size() + paused.size()) > NODES) {
+    if (hangs || isDeadlocked || 2 * (stopped.size() + paused.size()) > NODES) {
       return refused();
     }
     roles.apply();

@@ -55,6 +55,7 @@ public final class Messages {
           parameters.get(i),
           parameters.size() == 1 ? request.argument() : Values.elements(request.argument()).get(i));
     }
+    body.putAll(request.extras());
     return body;
   }
 

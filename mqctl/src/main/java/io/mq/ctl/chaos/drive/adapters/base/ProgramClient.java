@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.drive.adapters.base;
 
 import io.mq.ctl.chaos.drive.load.Connector.Client;
+import io.mq.ctl.checker.workload.ClientFeature;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.os.sidecar.ClientProgram;
@@ -25,6 +26,11 @@ public record ProgramClient(ClientProgram program, String address, String node) 
     } catch (IOException e) {
       return new Reply(Operation.Outcome.UNKNOWN, null, node, 0, e.getMessage());
     }
+  }
+
+  @Override
+  public boolean supports(ClientFeature feature) {
+    return program.supports(feature.word());
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.mq.ctl.cluster.host.Host;
 import io.mq.ctl.cluster.host.Host.Ability;
 import io.mq.shared.id.NodeId;
 import io.mq.shared.wire.AdminState;
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -98,6 +99,26 @@ public sealed class Mqnode extends MqnodeQueues implements Admin permits MqnodeS
   @Override
   public NodeId transferLeader() {
     return cluster().transferLeader(Optional.empty(), TRANSFER_MILLIS).id();
+  }
+
+  @Override
+  public boolean askForTransfer(NodeId leader, NodeId successor) {
+    try {
+      var _ = cluster().admin().transfer(cluster().state().node(leader), Optional.of(successor));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean takeSnapshot(NodeId node) {
+    try {
+      cluster().admin().takeSnapshot(cluster().state().node(node));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.mq.ctl.chaos.drive.adapters.mqnode;
 
 import io.mq.ctl.chaos.drive.load.Connector.Client;
+import io.mq.ctl.chaos.drive.load.RecordedClient;
+import io.mq.ctl.checker.workload.ClientFeature;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.shared.client.MqClient;
@@ -20,15 +22,32 @@ record QueueClient(MqClient client, MqSession session, boolean onlyPeeks, Mqnode
     String key = request.key();
     return switch (request.kind()) {
       case CREATE_TOPIC -> reply(session.createTopic(key).map(_ -> Optional.empty()), 200);
-      case ENQUEUE ->
-          reply(session.put(key, (String) request.argument()).map(_ -> Optional.empty()), 200);
+      case ENQUEUE -> reply(session.put(key, padded(request)).map(_ -> Optional.empty()), 200);
       case DEQUEUE ->
           onlyPeeks
               ? peek(key)
-              : reply(emptyIfNone(session.get(key)), ErrorCode.QUEUE_EMPTY.httpStatus());
+              : reply(
+                  emptyIfNone(session.get(key).map(QueueClient::unpadded)),
+                  ErrorCode.QUEUE_EMPTY.httpStatus());
       case READ, WRITE, CAS, OTHER ->
           throw new IllegalArgumentException("mqnode has only queues; got " + request.call().f());
     };
+  }
+
+  @Override
+  public boolean supports(ClientFeature feature) {
+    return feature == ClientFeature.PADDING;
+  }
+
+  private static String padded(Request request) {
+    Object padding = request.extras().get(Request.PADDING);
+    return request.argument() + (padding == null ? "" : "\t" + padding);
+  }
+
+  /** A padding that has changed stays a part of the message, which no client has then put. */
+  private static String unpadded(String message) {
+    String end = "\t" + RecordedClient.PADDING;
+    return message.endsWith(end) ? message.substring(0, message.length() - end.length()) : message;
   }
 
   /** Returns an empty topic, or a failure in all other cases. */

@@ -1,6 +1,7 @@
 package io.mq.ctl.chaos.drive.adapters.program;
 
 import io.mq.ctl.chaos.drive.load.Connector.Client;
+import io.mq.ctl.checker.workload.ClientFeature;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import java.util.Optional;
@@ -53,6 +54,11 @@ public final class LeaderClient implements Client {
     Reply second = clients.apply(other.get()).invoke(request, (int) leftMillis);
     knownLeader = second.isOk() ? other : Optional.empty();
     return second;
+  }
+
+  @Override
+  public boolean supports(ClientFeature feature) {
+    return clients.apply(node).supports(feature);
   }
 
   @Override

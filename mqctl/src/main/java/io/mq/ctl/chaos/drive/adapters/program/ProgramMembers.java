@@ -3,6 +3,7 @@ package io.mq.ctl.chaos.drive.adapters.program;
 import io.mq.ctl.chaos.drive.load.Connector.Client;
 import io.mq.ctl.chaos.drive.system.Members;
 import io.mq.ctl.chaos.events.obstacle.Obstacle;
+import io.mq.ctl.checker.workload.ClientFeature;
 import io.mq.ctl.checker.workload.Reply;
 import io.mq.ctl.checker.workload.Request;
 import io.mq.ctl.cluster.Cluster;
@@ -153,6 +154,11 @@ final class ProgramMembers implements Members {
         return tenure.equals(tenures.get(node))
             ? reply
             : new Reply(Outcome.UNKNOWN, null, node, 0, node + " left before it answered");
+      }
+
+      @Override
+      public boolean supports(ClientFeature feature) {
+        return client.supports(feature);
       }
 
       @Override

@@ -1,0 +1,123 @@
+package io.mq.ctl.chaos.drive.nemesis;
+
+import io.mq.ctl.chaos.drive.nemesis.StormSteps.Missed;
+import io.mq.ctl.chaos.faults.DiskFaults;
+import io.mq.ctl.chaos.faults.FaultKind;
+import io.mq.ctl.chaos.faults.LinkFaults;
+import io.mq.ctl.chaos.faults.ProcessFaults;
+import io.mq.ctl.chaos.faults.Sight;
+import io.mq.ctl.chaos.faults.Target;
+import io.mq.ctl.checker.workload.Call;
+import io.mq.ctl.checker.workload.ClientFeature;
+import io.mq.ctl.checker.workload.Habit;
+import io.mq.ctl.checker.workload.Session;
+import io.mq.shared.check.Sentence;
+import io.mq.shared.id.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.function.BiPredicate;
+
+/** Does for a storm what the operator of a cluster does, as far as its clients support that. */
+record Operator(StormSteps steps, Nemesis nemesis, Target target) {
+
+  private static final Call TRANSFER =
+      Call.named(ClientFeature.TRANSFER_LEADER.word()).taking("to");
+  private static final Call SNAPSHOT = Call.named(ClientFeature.SNAPSHOT.word());
+
+  /** The first request to a node also starts a client. */
+  private static final long ANSWER_MILLIS = 3_000;
+
+  boolean supports(ClientFeature feature) {
+    boolean isOrder = feature == ClientFeature.TRANSFER_LEADER || feature == ClientFeature.SNAPSHOT;
+    return target.load().supports(feature) || (isOrder && target.system().admin().isPresent());
+  }
+
+  /** Asks a leader to hand over to a node, and returns true if it has taken the request. */
+  boolean transfer(NodeId leader, NodeId successor) throws Missed, InterruptedException {
+    if (!supports(ClientFeature.TRANSFER_LEADER)) {
+      return false;
+    }
+    nemesis.note(
+        Sentence.of(
+            "%s was asked to transfer the leadership to %s",
+            Sentence.node(leader), Sentence.node(successor)));
+    return ask(
+        List.of(leader),
+        (_, client) ->
+            target
+                .system()
+                .admin()
+                .map(it -> it.askForTransfer(leader, successor))
+                .orElseGet(() -> client.tryOut(TRANSFER, "", successor.toString()).isOk()));
+  }
+
+  /** Asks some nodes to take a snapshot, and returns true if all have. */
+  boolean snapshot(List<NodeId> nodes) throws Missed, InterruptedException {
+    if (!supports(ClientFeature.SNAPSHOT)) {
+      return false;
+    }
+    nodes.forEach(
+        it -> nemesis.note(Sentence.of("%s was asked to take a snapshot", Sentence.node(it))));
+    return ask(
+        nodes,
+        (node, client) ->
+            target
+                .system()
+                .admin()
+                .map(it -> it.takeSnapshot(node))
+                .orElseGet(() -> client.tryOut(SNAPSHOT, "", null).isOk()));
+  }
+
+  private boolean ask(List<NodeId> nodes, BiPredicate<NodeId, Session> request)
+      throws Missed, InterruptedException {
+    List<Future<Boolean>> answers = new ArrayList<>();
+    for (NodeId node : nodes) {
+      target
+          .load()
+          .aimed()
+          .order(steps.index(node), client -> request.test(node, client))
+          .ifPresent(answers::add);
+    }
+    return steps.within(ANSWER_MILLIS, () -> answers.stream().allMatch(Future::isDone))
+        && answers.size() == nodes.size()
+        && answers.stream().allMatch(it -> it.state() == Future.State.SUCCESS && it.resultNow());
+  }
+
+  /** Begins a write at each node that {@link #repeatWrites} sends again. */
+  void writeToRepeat() {
+    if (supports(ClientFeature.REPEAT) && target.load().generator().has(Habit.REPEAT)) {
+      target.all().forEach(node -> target.load().aimed().writeToRepeat(steps.index(node)));
+    }
+  }
+
+  void repeatWrites() {
+    target
+        .load()
+        .aimed()
+        .repeat(write -> {
+          nemesis.sights.add(Sight.REPEATED_WRITE);
+          nemesis.note(
+              Sentence.data(
+                  "the write of %s to %s was sent again, and acknowledged"
+                      .formatted(write.argument(), write.key())));
+        });
+  }
+
+  /** Returns true if a storm can bring a situation about here, and would notice it. */
+  boolean mayShow(Sight sight, List<FaultKind> faults) {
+    boolean timesSnapshots = supports(ClientFeature.SNAPSHOT) || steps.snapshots.hasSeenAny();
+    return switch (sight) {
+      case LOSSY_CATCH_UP, LOSSY_ELECTION -> faults.contains(LinkFaults.RESET);
+      case EMPTY_LOG_ELECTION -> timesSnapshots;
+      case EMPTY_LOG_RESTART -> timesSnapshots && faults.contains(ProcessFaults.KILL);
+      case DISTURBED_TRANSFER, TRANSFER -> supports(ClientFeature.TRANSFER_LEADER);
+      case TORN_WRITE -> faults.contains(DiskFaults.TORN_TAIL);
+      // Only seeing one of these shows that the nodes tell of them.
+      case INSTALLED_SNAPSHOT, TRUNCATED_LOG -> false;
+      case DELETED_KEY -> supports(ClientFeature.DELETE);
+      case REPEATED_WRITE -> supports(ClientFeature.REPEAT);
+      case LARGE_VALUE -> supports(ClientFeature.PADDING);
+    };
+  }
+}
