@@ -121,7 +121,7 @@ record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<Strin
                     || it.breach().rule() == RaftRule.STATE_MACHINE_SAFETY ->
                 List.of(it.state().node());
             case Story.StoodStill(long nanos, Cued.Standstill it) when nanos == it.since() ->
-                it.straggler().map(List::of).orElse(it.connected());
+                it.connected();
             default -> List.of();
           };
       nodes.forEach(node -> culprits.merge(node, event.nanos(), Math::max));

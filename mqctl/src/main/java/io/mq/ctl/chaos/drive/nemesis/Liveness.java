@@ -66,7 +66,7 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
               });
           return mustCommit ? writes.acknowledged() > 0 : !leaders.isEmpty();
         };
-    Optional<Wait> vain = hold(nodes, waitMillis(), hasProgress);
+    Optional<Wait> vain = hold(nodes, waitMillis(1), hasProgress);
     if (vain.isEmpty()) {
       return leaders.stream().findFirst();
     }
@@ -84,7 +84,7 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
     List<NodeId> nodes = judged().filter(it -> it.contains(node)).orElseThrow(() -> missed);
     long applied = steps.applied(node);
     Writes writes = new Writes(nodes.stream().filter(it -> !it.equals(node)).toList());
-    long millis = CATCH_UP_FACTOR * waitMillis();
+    long millis = waitMillis(CATCH_UP_FACTOR);
     Optional<Wait> vain =
         hold(
             nodes,
@@ -113,10 +113,11 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
   /**
    * TCP and most clients wait before they try again, for up to as long as the outage has lasted.
    */
-  private long waitMillis() {
+  private long waitMillis(int factor) {
     long comeback = nemesis.comebackMillis();
     long ofUser = Math.max(Math.min(MIN_MILLIS, comeback), comeback / PARTS_OF_COMEBACK);
-    return Math.max(ofUser, ELECTIONS * steps.electionMillis()) + steps.longestOutageMillis();
+    return factor * Math.max(ofUser, ELECTIONS * steps.electionMillis())
+        + steps.longestOutageMillis();
   }
 
   /** A wait without progress, in which all its nodes have answered. */
