@@ -1,19 +1,21 @@
 package io.mq.ctl.chaos.drive.nemesis;
 
 import io.mq.ctl.chaos.faults.Sight;
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
 
 /** Counts the situations that the parts of a run have seen. Thread-safe. */
 final class Sights {
 
-  private final AtomicIntegerArray counts = new AtomicIntegerArray(Sight.values().length);
+  private final Map<Sight, Integer> counts = new EnumMap<>(Sight.class);
 
-  void add(Sight sight) {
-    counts.incrementAndGet(sight.ordinal());
+  synchronized void add(Sight sight) {
+    counts.merge(sight, 1, Integer::sum);
   }
 
   /** Returns how often a situation was seen since the last call. */
-  int take(Sight sight) {
-    return counts.getAndSet(sight.ordinal(), 0);
+  synchronized int take(Sight sight) {
+    return Objects.requireNonNullElse(counts.remove(sight), 0);
   }
 }
