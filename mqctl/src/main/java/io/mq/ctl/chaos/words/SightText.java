@@ -2,6 +2,7 @@ package io.mq.ctl.chaos.words;
 
 import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Sight;
+import io.mq.ctl.chaos.faults.Situation;
 import io.mq.shared.json.Json;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,9 +44,7 @@ public final class SightText {
           new Words("an election on empty logs", "No election met an empty log", FOR_SNAPSHOTS);
       case EMPTY_LOG_RESTART ->
           new Words(
-              "a restart on an empty log",
-              "No node restarted on an empty log",
-              "it needs keeps_data: true, and what an election on empty logs needs");
+              "a restart on an empty log", "No node restarted on an empty log", FOR_SNAPSHOTS);
       case TRANSFER ->
           new Words(
               "a transfer of the leadership",
@@ -57,7 +56,7 @@ public final class SightText {
           new Words(
               "a torn write",
               "No write was torn",
-              "it needs keeps_data: true, and the step torn-tail");
+              "add torn-tail to the steps of the random storm");
       case INSTALLED_SNAPSHOT ->
           new Words(
               "an installed snapshot",
@@ -94,6 +93,10 @@ public final class SightText {
     if (!seen.isEmpty()) {
       lines.add("Situations that the storms reached: " + String.join(", ", seen) + ".");
     }
+    // A named storm is not meant to reach the others.
+    if (storms.stream().noneMatch(it -> it.situation() == Situation.RANDOM)) {
+      return lines;
+    }
     // Those that need the same get one sentence, and those that need only more time another.
     Map<String, List<String>> byAdvice = new LinkedHashMap<>();
     for (Sight.Count count : counts.stream().filter(it -> it.times() == 0).toList()) {
@@ -106,7 +109,7 @@ public final class SightText {
     if (later != null) {
       lines.add("Not reached, although the random storm can: " + String.join(", ", later) + ".");
     }
-    byAdvice.forEach((advice, never) -> lines.add(never.getLast() + ": " + advice + "."));
+    byAdvice.forEach((advice, never) -> lines.add(String.join(". ", never) + ": " + advice + "."));
     return lines;
   }
 

@@ -48,6 +48,17 @@ class SightTextTest {
   }
 
   @Test
+  void a_named_storm_does_not_list_what_it_never_aims_at() {
+    Optional<List<Sight.Count>> none =
+        Optional.of(List.of(new Sight.Count(Sight.TORN_WRITE, 0, false)));
+
+    assertEquals(
+        List.of(),
+        SightText.lines(
+            List.of(new Cued.Stormed(0, Situation.CUT_LEADER, 1, 1, 1, none, Optional.empty()))));
+  }
+
+  @Test
   void nothing_is_claimed_of_the_storms_of_a_release_that_counted_none() {
     assertEquals(
         List.of(), SightText.lines(List.of(new Cued.Stormed(0, Situation.RANDOM, 1, 1, 1))));

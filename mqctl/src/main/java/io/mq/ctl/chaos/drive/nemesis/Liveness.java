@@ -19,8 +19,8 @@ import java.util.function.BooleanSupplier;
  * Holds a situation in which a system must make progress, and records a {@link Cued.Standstill} if
  * it makes none. Healing all faults would cure the very deadlocks that this looks for.
  *
- * <p>It asks of a system only what that system has shown in the same storm: a storm has seen a
- * majority elect a leader by itself, and commit by itself, before it demands that.
+ * <p>Not every system with a leader is meant to work with a majority. So a storm demands nothing
+ * before it has seen one elect a leader.
  */
 record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock) {
 
@@ -53,7 +53,7 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
     List<NodeId> nodes = connected.get();
     boolean mustCommit =
         !target.load().generator().mayStayBlocked()
-            && (nodes.equals(target.all()) || steps.hasCommittedWithoutAll());
+            && (nodes.equals(target.all()) || commitsWithMajority());
     Writes writes = new Writes(nodes);
     List<NodeId> leaders = new ArrayList<>(1);
     BooleanSupplier hasProgress =
@@ -101,6 +101,19 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
       record(vain.get(), nodes, Optional.of(node.toString()), true);
     }
     throw missed;
+  }
+
+  /**
+   * Whoever elects leaders for terms has a majority commit. A primary may need all its replicas.
+   */
+  private boolean commitsWithMajority() {
+    return steps.term() > 0 || steps.hasCommittedWithoutAll();
+  }
+
+  /** Returns true if a majority is connected now, but has not shown that it can work by itself. */
+  boolean isUnjudged() {
+    boolean isKnown = steps.electionMillis() > 0 && commitsWithMajority();
+    return !isKnown && steps.connected().filter(it -> !it.equals(target.all())).isPresent();
   }
 
   /** Returns the connected majority, if its members, its faults and its speed are known. */

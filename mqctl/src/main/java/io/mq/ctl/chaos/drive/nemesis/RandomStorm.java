@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
  * them.
  */
 final class RandomStorm {
+  private static final int MIN_STEPS = 3;
   private static final long FILE_MILLIS = 3_000;
   private static final long MAX_BACKLOG_MILLIS = 2_000;
 
@@ -88,14 +90,19 @@ final class RandomStorm {
     nodes = Stream.concat(Stream.of(leader), target.all().stream()).distinct().toList();
   }
 
-  void play() throws Missed, InterruptedException {
+  /** Plays the steps, but only the first few once the time of the storm is over. */
+  void play(BooleanSupplier isOver) throws Missed, InterruptedException {
     target.load().generator().setHabits(plan.habits());
     Optional<Item> slow = Optional.empty();
     if (plan.hasSlowLinks()) {
       slow = Optional.of(steps.delay(nodes, "out", steps.linkMillis(8)));
       steps.note(round, "delay of all links");
     }
+    int played = 0;
     for (Step step : plan.steps()) {
+      if (played++ >= MIN_STEPS && isOver.getAsBoolean()) {
+        return;
+      }
       if (step.moment() == Moment.IDLE || step.links() == Links.LOSSY) {
         // Each of these waits for many round trips.
         slow.ifPresent(steps::end);

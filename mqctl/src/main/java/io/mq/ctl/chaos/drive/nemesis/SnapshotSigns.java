@@ -24,7 +24,7 @@ final class SnapshotSigns {
   private static final Pattern MENTION = Pattern.compile("(?i)snapshot|compact");
   private static final Pattern INSTALL = Pattern.compile("(?i)install|receiv");
   private static final Pattern OTHER =
-      Pattern.compile("(?i)fail|error|cannot|send|sent|restor|load");
+      Pattern.compile("(?i)fail|error|cannot|send|sent|restor|load|count|config");
 
   private final Supplier<Map<NodeId, Path>> files;
   private final Sights sights;

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -47,12 +48,19 @@ final class Storm {
   private final List<FaultKind> allowed;
   private final List<Sight> aims;
   private final Operator operator;
+  private final BooleanSupplier isOver;
 
   /** What the first try that was cut short has waited for. */
   private Optional<String> awaited = Optional.empty();
 
-  private Storm(StormSteps steps, Operator operator, Target target, PlannedFault fault) {
+  private Storm(
+      StormSteps steps,
+      Operator operator,
+      Target target,
+      PlannedFault fault,
+      BooleanSupplier isOver) {
     this.steps = steps;
+    this.isOver = isOver;
     this.operator = operator;
     aims = fault.settings().get(StormFault.AIMS);
     this.target = target;
@@ -66,9 +74,11 @@ final class Storm {
       throws InterruptedException {
     Situation situation = StormFault.of(fault).orElseThrow();
     StormSteps steps = new StormSteps(nemesis, target, clock);
-    Storm storm = new Storm(steps, new Operator(steps, nemesis, target), target, fault);
-    var _ = storm.takeCounts();
     long endMillis = clock.millis() + fault.forMillis();
+    BooleanSupplier isOver = () -> clock.millis() >= endMillis;
+    Storm storm = new Storm(steps, new Operator(steps, nemesis, target), target, fault, isOver);
+    var _ = storm.takeCounts();
+
     int tries = 0;
     int reached = 0;
     try {
@@ -79,7 +89,7 @@ final class Storm {
         // The next try, and the final reads, should meet a leader at each node.
         leader = steps.settle();
         steps.awaitReplicas(leader);
-      } while (clock.millis() < endMillis);
+      } while (!isOver.getAsBoolean());
     } catch (Missed e) {
       // The recovery at the end of the run judges a system that does not settle.
       storm.missed(e);
@@ -97,7 +107,11 @@ final class Storm {
   }
 
   private void missed(Missed step) {
-    awaited = awaited.or(() -> Optional.of(step.getMessage()));
+    String caveat =
+        steps.liveness.isUnjudged()
+            ? ", which is not judged unless a majority has shown that it can work alone"
+            : "";
+    awaited = awaited.or(() -> Optional.of(step.getMessage() + caveat));
   }
 
   /** Returns what was seen since the last call, of the situations that this workload can have. */
@@ -118,7 +132,9 @@ final class Storm {
           sight == Sight.DELETED_KEY
               || sight == Sight.REPEATED_WRITE
               || (sight == Sight.LARGE_VALUE && !isPossible);
-      if (hasRegisters || !needsRegisters) {
+      boolean needsRestarts = sight == Sight.TORN_WRITE || sight == Sight.EMPTY_LOG_RESTART;
+      if ((hasRegisters || !needsRegisters)
+          && (target.system().traits().keepsData() || !needsRestarts)) {
         counts.add(new Sight.Count(sight, times, isPossible));
       }
     }
@@ -191,7 +207,7 @@ final class Storm {
             RandomTry.draw(allowed, aims, seed, round),
             round,
             measured(leader));
-    storm.play();
+    storm.play(isOver);
     if (allowed.contains(ProcessFaults.PAUSE) && round % 2 == 1) {
       storm.oversleep();
     }
@@ -200,7 +216,7 @@ final class Storm {
   /** Plays a storm that is only a fixed choice of the parts of the random one. */
   private void play(RandomTry parts, int round, NodeId leader) throws Missed, InterruptedException {
     RandomStorm storm = new RandomStorm(steps, operator, target, parts, round, leader);
-    storm.play();
+    storm.play(isOver);
     StormSteps.require(storm.hasKeptItsFaults(), "a leader while its faults lasted");
   }
 

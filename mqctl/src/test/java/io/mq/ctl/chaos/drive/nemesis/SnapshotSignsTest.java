@@ -26,6 +26,7 @@ class SnapshotSignsTest {
     "installed the snapshot at 235, false, 1",
     "failed to install snapshot, false, 0",
     "sending a snapshot to n2, false, 0",
+    "embed: snapshot count = 100000, false, 0",
     "became the leader, false, 0"
   })
   void a_line_counts_once_it_is_whole_and_only_if_the_storm_has_begun(

@@ -59,6 +59,7 @@ public final class FakeSystem implements SystemUnderTest {
     PAUSED_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
     CUT_FOLLOWER_STAYS_BEHIND_UNTIL_AN_ELECTION,
     SECOND_ELECTION_NEEDS_ALL_NODES,
+    COMMIT_NEEDS_ALL_NODES,
     N1_DOES_NOT_START_AGAIN,
     N2_CANNOT_BE_ADDED_AGAIN,
     N3_REFUSES_ALL_AFTER_A_STOP
@@ -222,7 +223,9 @@ public final class FakeSystem implements SystemUnderTest {
   private synchronized Reply perform(Operation.Kind kind, String key, String value) {
     boolean hangs = bugs.contains(Bug.STOPS_SERVING) && topics.size() == 2;
     Deque<String> topic = topics.get(key);
-    if (hangs || isDeadlocked || 2 * (stopped.size() + paused.size()) > NODES) {
+    boolean lacksOne =
+        bugs.contains(Bug.COMMIT_NEEDS_ALL_NODES) && nodes().stream().anyMatch(this::isCut);
+    if (hangs || isDeadlocked || lacksOne || 2 * (stopped.size() + paused.size()) > NODES) {
       return refused();
     }
     roles.apply();
