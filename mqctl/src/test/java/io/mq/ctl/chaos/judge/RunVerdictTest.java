@@ -484,7 +484,8 @@ class RunVerdictTest {
         "distorted ended-before-faults escaped-server failed-drain failed-recovery foreign-end"
             + " incomplete-loss inconclusive-history ineffective-faults ineffective-network"
             + " interrupted missed-fault own-failure refused-start stayed-down unchecked-logs"
-            + " unexplained-failure unfaithful-clock unfinished unmet-faults unproven-fault",
+            + " unexplained-failure unfaithful-clock unfinished unmet-faults unproven-fault"
+            + " unproven-standstill",
         Stream.of(Doubt.class.getClasses())
             .filter(Class::isRecord)
             .map(Evidence::typeOf)
