@@ -97,17 +97,18 @@ public final class SightText {
     if (storms.stream().noneMatch(it -> it.situation() == Situation.RANDOM)) {
       return lines;
     }
-    // Those that need the same get one sentence, and those that need only more time another.
+    List<String> possible = new ArrayList<>();
     Map<String, List<String>> byAdvice = new LinkedHashMap<>();
     for (Sight.Count count : counts.stream().filter(it -> it.times() == 0).toList()) {
       Words words = words(count.sight());
-      byAdvice
-          .computeIfAbsent(count.isPossible() ? "" : words.advice(), _ -> new ArrayList<>())
-          .add(count.isPossible() ? words.seen() : words.never());
+      if (count.isPossible()) {
+        possible.add(words.seen());
+      } else {
+        byAdvice.computeIfAbsent(words.advice(), _ -> new ArrayList<>()).add(words.never());
+      }
     }
-    List<String> later = byAdvice.remove("");
-    if (later != null) {
-      lines.add("Not reached, although the random storm can: " + String.join(", ", later) + ".");
+    if (!possible.isEmpty()) {
+      lines.add("Not reached, although the random storm can: " + String.join(", ", possible) + ".");
     }
     byAdvice.forEach((advice, never) -> lines.add(String.join(". ", never) + ": " + advice + "."));
     return lines;

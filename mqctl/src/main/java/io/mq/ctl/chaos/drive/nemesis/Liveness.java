@@ -6,13 +6,13 @@ import io.mq.ctl.chaos.events.Cued;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.support.NodeNames;
 import io.mq.shared.id.NodeId;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -55,22 +55,17 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
         !target.load().generator().mayStayBlocked()
             && (nodes.equals(target.all()) || commitsWithMajority());
     Writes writes = new Writes(nodes);
-    List<NodeId> leaders = new ArrayList<>(1);
+    AtomicReference<NodeId> leader = new AtomicReference<>();
     BooleanSupplier hasProgress =
         () -> {
-          steps
-              .leaderAmong(nodes)
-              .ifPresent(it -> {
-                leaders.clear();
-                leaders.add(it);
-              });
-          return mustCommit ? writes.acknowledged() > 0 : !leaders.isEmpty();
+          steps.leaderAmong(nodes).ifPresent(leader::set);
+          return mustCommit ? writes.acknowledged() > 0 : leader.get() != null;
         };
     Optional<Wait> vain = hold(nodes, waitMillis(1), hasProgress);
     if (vain.isEmpty()) {
-      return leaders.stream().findFirst();
+      return Optional.ofNullable(leader.get());
     }
-    record(vain.get(), nodes, Optional.empty(), !leaders.isEmpty());
+    record(vain.get(), nodes, Optional.empty(), leader.get() != null);
     throw new Missed("a connected majority to commit");
   }
 
