@@ -33,7 +33,7 @@ record LogQuotes(Facts facts, Map<String, List<TimedLine>> logs, Predicate<Strin
   /** So many kinds of errors are quoted beside those of the nodes that have failed. */
   private static final int MAX_KINDS = 10;
 
-  /** So many kinds of lines are quoted of a node that has gone wrong, from so long before. */
+  /** Limits on the log lines quoted from a failing node: how many, and how far back. */
   private static final int MAX_LAST_LINES = 4;
 
   private static final long LAST_NANOS = TimeUnit.SECONDS.toNanos(5);

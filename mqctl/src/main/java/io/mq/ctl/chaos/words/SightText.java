@@ -22,7 +22,7 @@ public final class SightText {
   private record Words(String seen, String never, String advice) {}
 
   private static final String FOR_SNAPSHOTS =
-      "let your client answer snapshot, or log a line with that word for each one";
+      "let your client support the snapshot request, or log the word snapshot at each snapshot";
   private static final String FOR_TRANSFERS = "let your client answer transfer_leader";
   private static final String FOR_RESETS = "it needs the fault link-reset";
 

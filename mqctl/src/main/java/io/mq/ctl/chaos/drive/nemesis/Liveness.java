@@ -35,7 +35,7 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
   /** A snapshot that got lost is often sent again only after a long timeout. */
   private static final int CATCH_UP_FACTOR = 2;
 
-  /** A node that does not answer begins the wait anew, up to so many times its length in all. */
+  /** The wait starts again if a node stops answering. This limits the total, in full waits. */
   private static final int MAX_WAITS = 3;
 
   /**
@@ -98,9 +98,7 @@ record Liveness(StormSteps steps, Nemesis nemesis, Target target, RunClock clock
     throw missed;
   }
 
-  /**
-   * Whoever elects leaders for terms has a majority commit. A primary may need all its replicas.
-   */
+  /** A system with terms should commit with a majority. Others may need all their replicas. */
   private boolean commitsWithMajority() {
     return steps.term() > 0 || steps.hasCommittedWithoutAll();
   }

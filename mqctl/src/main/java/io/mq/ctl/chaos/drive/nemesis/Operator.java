@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.function.BiPredicate;
 
-/** Does for a storm what the operator of a cluster does, as far as its clients support that. */
+/** Sends an operator's requests during a storm, if the clients support them. */
 record Operator(StormSteps steps, Nemesis nemesis, Target target) {
 
   private static final Call TRANSFER =
@@ -113,7 +113,7 @@ record Operator(StormSteps steps, Nemesis nemesis, Target target) {
       case EMPTY_LOG_RESTART -> timesSnapshots && faults.contains(ProcessFaults.KILL);
       case DISTURBED_TRANSFER, TRANSFER -> supports(ClientFeature.TRANSFER_LEADER);
       case TORN_WRITE -> faults.contains(DiskFaults.TORN_TAIL);
-      // Only seeing one of these shows that the nodes tell of them.
+      // We only know that the nodes report these once we have seen one.
       case INSTALLED_SNAPSHOT, TRUNCATED_LOG -> false;
       case DELETED_KEY -> supports(ClientFeature.DELETE);
       case REPEATED_WRITE -> supports(ClientFeature.REPEAT);
