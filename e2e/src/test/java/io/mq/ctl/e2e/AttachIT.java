@@ -177,7 +177,7 @@ class AttachIT {
             duration: 5m
             linger: 100ms
             faults:
-              - {when: commit >= %d, kind: isolate, nodes: follower, for: 1s}
+              - {when: commit >= %d, kind: isolate, nodes: follower, until: acknowledged >= 10, for: 2m}
             """
                 .formatted(commit + 50));
 

@@ -369,6 +369,11 @@ class ChaosIT {
       Path progress = mqctl.state().resolve("begun-stderr");
       waitFor("the pause").until(() -> Files.readString(progress).contains("pause: n3 paused"));
       waitFor("the cut").until(() -> isCut(mqctl));
+      // A busy machine can stall the run for longer than a lease.
+      mqctl.shell(folder, "kill -STOP " + run.pid()).done();
+      waitFor("the cut to lapse").until(() -> !isCut(mqctl));
+      mqctl.shell(folder, "kill -CONT " + run.pid()).done();
+      waitFor("the cut again").until(() -> isCut(mqctl));
       assertThroughout(
           "both faults outlast a lease",
           Duration.ofSeconds(8),

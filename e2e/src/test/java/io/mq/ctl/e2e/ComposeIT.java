@@ -323,7 +323,6 @@ class ComposeIT {
             // blamed.
             "--only=kept:power-loss,kept:recreate,lost:recreate",
             "--for=100ms",
-            "--back-within=15s",
             "--jobs=1",
             "--runs=" + folder.resolve("runs"),
             "--",

@@ -1,5 +1,6 @@
 package io.mq.ctl.e2e;
 
+import io.mq.ctl.os.process.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,22 +70,29 @@ final class RealNode {
     if (isAlive()) {
       throw new IllegalStateException(id() + " runs already");
     }
+    // Linux shares the processors among sessions. In that of the tests, this node would starve
+    // beside the nodes that mqctl starts, each of which has its own.
     ProcessBuilder builder =
         new ProcessBuilder(
-            List.of(
-                LAUNCHER.toString(),
-                config.toString(),
-                Integer.toString(number - 1),
-                "--data",
-                folder.resolve("data").toString(),
-                "--allow-faults"));
+            ChildProcess.inNewSession(
+                List.of(
+                    LAUNCHER.toString(),
+                    config.toString(),
+                    Integer.toString(number - 1),
+                    "--data",
+                    folder.resolve("data").toString(),
+                    "--allow-faults")));
     builder.environment().put("MQ_CLUSTER_SECRET", RealCluster.SECRET);
     builder.environment().put("MQ_ADMIN_TOKEN", RealCluster.TOKEN);
     builder.environment().put("MQ_HEAP", heap);
     builder.redirectErrorStream(true);
     builder.redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-    process = builder.start();
+    Process started = builder.start();
+    // Ctrl-C reaches no other session.
+
+    Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
+    process = started;
     paused = false;
   }
 

@@ -149,6 +149,11 @@ public record FaultPlan(SortedMap<NodeId, List<FaultSpec>> specs) {
         .toList();
   }
 
+  /** Returns true if all its faults are states that last, and none happens only once. */
+  public boolean isLasting() {
+    return nodesWithOnly(Effect::isLasting).size() == specs.size();
+  }
+
   /** Returns the same plan for the packets from or to one port; for all traffic if that is 0. */
   public FaultPlan onPort(int port) {
     TreeMap<NodeId, List<FaultSpec>> narrowed = new TreeMap<>(specs);

@@ -403,7 +403,7 @@ public abstract class ClusterSystem implements SystemUnderTest {
 
   @Override
   public final void heal() {
-    var _ = faults.heal();
+    leasedFaults.heal();
   }
 
   @Override

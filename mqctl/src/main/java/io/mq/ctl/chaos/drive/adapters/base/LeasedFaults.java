@@ -11,9 +11,11 @@ import io.mq.shared.fault.FaultEvidence;
 import io.mq.shared.fault.FaultView;
 import io.mq.shared.id.NodeId;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Injects faults with short leases and renews them until they are cleared, so that they end soon
@@ -28,8 +30,7 @@ final class LeasedFaults implements AutoCloseable {
 
   private final Faults faults;
 
-  /** The last view of each fault, by the number of its injection. */
-  private final Map<Long, Map<Key, FaultView>> renewed = new ConcurrentHashMap<>();
+  private final Set<Lease> leases = ConcurrentHashMap.newKeySet();
 
   private final Thread thread;
 
@@ -43,24 +44,85 @@ final class LeasedFaults implements AutoCloseable {
 
   /** Injects faults into nodes. */
   Injection inject(FaultPlan plan) {
-    long number = Faults.newInjection();
-    Faults.Outcome result = faults.apply(plan, number);
-    if (result.deferred().containsAll(result.succeeded().keySet())) {
-      // A run counts on no fault that may never come into force.
-      var _ = faults.clear(number);
-      Map<NodeId, String> reasons = new TreeMap<>(result.failed());
-      result.deferred().forEach(node -> reasons.put(node, "is paused or down"));
-      throw ClusterException.unreachable("no node accepted the fault: " + reasons);
+    Lease lease = new Lease(plan);
+    lease.begin();
+    leases.add(lease);
+    return new Injection(lease::end, () -> FaultView.total(lease.latest.values()));
+  }
+
+  /** Clears all faults, even those of an earlier run. */
+  void heal() {
+    leases.forEach(Lease::abandon);
+    var _ = faults.heal();
+  }
+
+  /** The faults of one plan, from their injection until they are cleared. */
+  private final class Lease {
+    private final FaultPlan plan;
+
+    /** The last view of each fault. */
+    private final Map<Key, FaultView> latest = new ConcurrentHashMap<>();
+
+    private volatile long injection;
+    private volatile int injectedFaults;
+
+    /** When the last request began that all nodes have answered. */
+    private volatile long confirmedNanos;
+
+    Lease(FaultPlan plan) {
+      this.plan = plan;
     }
-    Map<Key, FaultView> latest = new ConcurrentHashMap<>();
-    remember(result, latest);
-    renewed.put(number, latest);
-    return new Injection(
-        () -> {
-          renewed.remove(number);
-          remember(faults.clear(number), latest);
-        },
-        () -> FaultView.total(latest.values()));
+
+    void begin() {
+      long now = System.nanoTime();
+      long number = Faults.newInjection();
+      Faults.Outcome result = faults.apply(plan, number);
+      if (result.deferred().containsAll(result.succeeded().keySet())) {
+        // A run counts on no fault that may never come into force.
+        var _ = faults.clear(number);
+        Map<NodeId, String> reasons = new TreeMap<>(result.failed());
+        result.deferred().forEach(node -> reasons.put(node, "is paused or down"));
+        throw ClusterException.unreachable("no node accepted the fault: " + reasons);
+      }
+      remember(result, latest);
+      injection = number;
+      injectedFaults = result.count();
+      confirmedNanos = now;
+    }
+
+    void renew() {
+      long now = System.nanoTime();
+      Faults.Outcome result = faults.renew(injection, SystemUnderTest.LEASE_MILLIS);
+      remember(result, latest);
+      if (result.failed().isEmpty()) {
+        long ageMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - confirmedNanos);
+        boolean hasLapsed =
+            ageMillis >= SystemUnderTest.LEASE_MILLIS && result.count() < injectedFaults;
+        if (hasLapsed && plan.isLasting()) {
+          beginAgain();
+        } else {
+          confirmedNanos = now;
+        }
+      }
+    }
+
+    /** A busy machine can delay a renewal for longer than a lease, and the run counts on it. */
+    private synchronized void beginAgain() {
+      if (leases.contains(this)) {
+        long lapsed = injection;
+        begin();
+        remember(faults.clear(lapsed), latest);
+      }
+    }
+
+    synchronized void abandon() {
+      leases.remove(this);
+    }
+
+    void end() {
+      abandon();
+      remember(faults.clear(injection), latest);
+    }
   }
 
   /** A node that restarts counts from 0 again, which must not erase that the fault has acted. */
@@ -82,13 +144,13 @@ final class LeasedFaults implements AutoCloseable {
   /** Each injection has a thread, so that a node that hangs delays no other renewal. */
   private void renew() {
     try (ExecutorService threads = CallThreads.open()) {
-      renewed.forEach((number, latest) -> threads.execute(() -> renew(number, latest)));
+      leases.forEach(lease -> threads.execute(() -> renew(lease)));
     }
   }
 
-  private void renew(long number, Map<Key, FaultView> latest) {
+  private static void renew(Lease lease) {
     try {
-      remember(faults.renew(number, SystemUnderTest.LEASE_MILLIS), latest);
+      lease.renew();
     } catch (ClusterException e) {
       // The run is ending, or the next renewal succeeds.
     }
