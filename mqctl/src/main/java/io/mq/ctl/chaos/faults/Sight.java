@@ -15,6 +15,8 @@ public enum Sight {
   TORN_WRITE,
   /** A node was restarted while its log ended at a snapshot. */
   EMPTY_LOG_RESTART,
+  /** A deposed leader was restarted before any write had followed its return. */
+  DEPOSED_RESTART,
   LOSSY_ELECTION,
   /** Another node led after a transfer. */
   TRANSFER,

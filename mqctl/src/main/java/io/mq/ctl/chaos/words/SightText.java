@@ -45,6 +45,11 @@ public final class SightText {
       case EMPTY_LOG_RESTART ->
           new Words(
               "a restart on an empty log", "No node restarted on an empty log", FOR_SNAPSHOTS);
+      case DEPOSED_RESTART ->
+          new Words(
+              "a restart of a deposed leader just after its return",
+              "No deposed leader was restarted just after its return",
+              "it needs the fault kill");
       case TRANSFER ->
           new Words(
               "a transfer of the leadership",

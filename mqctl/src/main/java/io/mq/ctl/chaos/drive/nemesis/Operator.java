@@ -6,6 +6,7 @@ import io.mq.ctl.chaos.faults.FaultKind;
 import io.mq.ctl.chaos.faults.LinkFaults;
 import io.mq.ctl.chaos.faults.ProcessFaults;
 import io.mq.ctl.chaos.faults.Sight;
+import io.mq.ctl.chaos.faults.StormFault;
 import io.mq.ctl.chaos.faults.Target;
 import io.mq.ctl.checker.workload.Call;
 import io.mq.ctl.checker.workload.ClientFeature;
@@ -104,20 +105,41 @@ record Operator(StormSteps steps, Nemesis nemesis, Target target) {
         });
   }
 
-  /** Returns true if a storm can bring a situation about here, and would notice it. */
-  boolean mayShow(Sight sight, List<FaultKind> faults) {
+  /** Whether a storm can bring a situation about here, and would notice it. */
+  enum Reach {
+    POSSIBLE,
+    /** The user could add what it needs. */
+    LACKING,
+    /** This workload or system has no such situation. */
+    OUT_OF_PLACE;
+
+    private static Reach of(boolean applies, boolean isPossible) {
+      if (!applies) {
+        return OUT_OF_PLACE;
+      }
+      return isPossible ? POSSIBLE : LACKING;
+    }
+  }
+
+  Reach reach(Sight sight) {
+    List<FaultKind> faults = StormFault.supportedSteps(target.system().traits());
     boolean timesSnapshots = supports(ClientFeature.SNAPSHOT) || steps.snapshots.hasSeenAny();
+    boolean hasRegisters = target.load().generator().hasRegisters();
+    boolean keepsData = target.system().traits().keepsData();
+    boolean pads = supports(ClientFeature.PADDING);
     return switch (sight) {
-      case LOSSY_CATCH_UP, LOSSY_ELECTION -> faults.contains(LinkFaults.RESET);
-      case EMPTY_LOG_ELECTION -> timesSnapshots;
-      case EMPTY_LOG_RESTART -> timesSnapshots && faults.contains(ProcessFaults.KILL);
-      case DISTURBED_TRANSFER, TRANSFER -> supports(ClientFeature.TRANSFER_LEADER);
-      case TORN_WRITE -> faults.contains(DiskFaults.TORN_TAIL);
+      case LOSSY_CATCH_UP, LOSSY_ELECTION -> Reach.of(true, faults.contains(LinkFaults.RESET));
+      case EMPTY_LOG_ELECTION -> Reach.of(true, timesSnapshots);
+      case EMPTY_LOG_RESTART ->
+          Reach.of(keepsData, timesSnapshots && faults.contains(ProcessFaults.KILL));
+      case DEPOSED_RESTART -> Reach.of(keepsData, faults.contains(ProcessFaults.KILL));
+      case DISTURBED_TRANSFER, TRANSFER -> Reach.of(true, supports(ClientFeature.TRANSFER_LEADER));
+      case TORN_WRITE -> Reach.of(keepsData, faults.contains(DiskFaults.TORN_TAIL));
       // We only know that the nodes report these once we have seen one.
-      case INSTALLED_SNAPSHOT, TRUNCATED_LOG -> false;
-      case DELETED_KEY -> supports(ClientFeature.DELETE);
-      case REPEATED_WRITE -> supports(ClientFeature.REPEAT);
-      case LARGE_VALUE -> supports(ClientFeature.PADDING);
+      case INSTALLED_SNAPSHOT, TRUNCATED_LOG -> Reach.LACKING;
+      case DELETED_KEY -> Reach.of(hasRegisters, supports(ClientFeature.DELETE));
+      case REPEATED_WRITE -> Reach.of(hasRegisters, supports(ClientFeature.REPEAT));
+      case LARGE_VALUE -> Reach.of(hasRegisters || pads, pads);
     };
   }
 }

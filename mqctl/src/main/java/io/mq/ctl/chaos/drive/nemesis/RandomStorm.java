@@ -151,11 +151,16 @@ final class RandomStorm {
     hold(step, fault, random);
     // A cut that has brought about the moment stays or ends with the fault.
     end(it -> !step.stays() && !earlier.contains(it));
+    if (isWithoutWrites(step) && fault.fault().has(Impact.RESTARTS)) {
+      // The next write may hide what a node has made of its files.
+      steps.sleep(StormSteps.READ_MILLIS);
+    }
     operator.repeatWrites();
   }
 
   private boolean isWithoutWrites(Step step) {
-    return plan.isQuiet() || step.moment() == Moment.READS || step.moment() == Moment.IDLE;
+    return plan.isQuiet()
+        || List.of(Moment.READS, Moment.IDLE, Moment.RETURN).contains(step.moment());
   }
 
   private void leaveMinorityBehind(List<NodeId> order, RandomGenerator random)
@@ -174,6 +179,11 @@ final class RandomStorm {
     }
     if (occasion.areLogsEmpty() && fault.fault().has(Impact.RESTARTS)) {
       see(Sight.EMPTY_LOG_RESTART);
+    }
+    boolean restartsThatNode =
+        fault.fault().has(Impact.RESTARTS) && fault.nodes().contains(occasion.node());
+    if (step.moment() == Moment.RETURN && restartsThatNode && !occasion.node().equals(leader)) {
+      see(Sight.DEPOSED_RESTART);
     }
   }
 
@@ -269,6 +279,7 @@ final class RandomStorm {
       }
       case SNAPSHOT -> snapshot(order);
       case IDLE -> idle();
+      case RETURN -> deposedReturn();
     };
   }
 
@@ -446,6 +457,22 @@ final class RandomStorm {
     steps.end(slow);
     String words = steps.applied(node) < goal ? "while %s was catching up" : "after %s returned";
     return new Occasion(node, words.formatted(name(node)));
+  }
+
+  /** Reads may go through a log too, and would make the successor's the longer one. */
+  private Occasion deposedReturn() throws Missed, InterruptedException {
+    end(_ -> true);
+    serve();
+    steps.holdReads(true);
+    NodeId deposed = leader;
+    cut(List.of(deposed), "to leave it with uncommitted writes");
+    steps.flood(deposed);
+    serve();
+    Occasion caughtUp = catchUp(deposed);
+    // Only two equal answers show where its log ends.
+    steps.sleep(StormSteps.READ_MILLIS);
+    steps.holdReads(false);
+    return caughtUp;
   }
 
   private Occasion catchUp(NodeId node) throws Missed, InterruptedException {

@@ -53,8 +53,16 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, Set<Habit> habits, List<
     /** The leader has acknowledged a write, and more writes are under way. */
     WRITES,
     /** The previous step has just ended. */
-    AT_ONCE
+    AT_ONCE,
+    /**
+     * A deposed leader has returned with more uncommitted writes than its successor has committed,
+     * so its log has just become shorter. No client has written since.
+     */
+    RETURN
   }
+
+  /** The moments that tries begin with. Their number has no factor in common with three. */
+  static final List<Moment> OPENINGS = List.copyOf(EnumSet.range(Moment.READS, Moment.AT_ONCE));
 
   /** The nodes that a fault hits, relative to the node that its moment is about. */
   enum Victims {
@@ -122,6 +130,11 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, Set<Habit> habits, List<
       return new Step(moment, other, leavesOneBehind, order, fault, victims, hold, stays, seed);
     }
 
+    Step briefly() {
+      return new Step(
+          moment, links, leavesOneBehind, order, fault, victims, Hold.BRIEFLY, stays, seed);
+    }
+
     Step leavingOneBehind() {
       return new Step(moment, links, true, order, fault, victims, hold, stays, seed);
     }
@@ -154,13 +167,12 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, Set<Habit> habits, List<
     // A storm has time for about three tries, and chance would leave plain cases out. So the first
     // steps take all pairs of a moment and a fault in turn, beginning with a partition.
     long turn = 3 * (variant - 1) + round - 1;
-    List<Moment> all = List.of(Moment.values());
-    Moment first = all.get(Math.floorMod(turn, all.size()));
-    long faultTurn = allowed.indexOf(PartitionFaults.PARTITION) + turn + turn / all.size();
+    Moment first = OPENINGS.get(Math.floorMod(turn, OPENINGS.size()));
+    long faultTurn = allowed.indexOf(PartitionFaults.PARTITION) + turn + turn / OPENINGS.size();
     FaultKind opening = allowed.get(Math.floorMod(faultTurn, allowed.size()));
     Swarm swarm =
         new Swarm(
-            List.of(first, oneOf(all, random)),
+            List.of(first, oneOf(List.of(Moment.values()), random)),
             List.of(opening, partner(opening, allowed, random)),
             someOf(links(allowed), Links.SOUND, random),
             someOf(List.of(Order.values()), Order.NONE, random));
@@ -240,6 +252,8 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, Set<Habit> habits, List<
       case EMPTY_LOG_ELECTION ->
           List.of(Step.plain(Moment.IDLE, away, Victims.THAT_NODE, seed).leavingOneBehind());
       case EMPTY_LOG_RESTART -> List.of(Step.plain(Moment.IDLE, kill, victims, seed));
+      case DEPOSED_RESTART ->
+          List.of(Step.plain(Moment.RETURN, kill, Victims.THAT_NODE, seed).briefly());
       case DISTURBED_TRANSFER ->
           List.of(
               Step.plain(Moment.WRITES, away, Victims.ANOTHER, seed)

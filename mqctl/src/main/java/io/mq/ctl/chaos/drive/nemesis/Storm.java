@@ -117,8 +117,6 @@ final class Storm {
   /** Returns what was seen since the last call, of the situations that this workload can have. */
   private List<Sight.Count> takeCounts() {
     var _ = steps.snapshots.takeTakers();
-    boolean hasRegisters = target.load().generator().hasRegisters();
-    List<FaultKind> faults = StormFault.supportedSteps(target.system().traits());
     List<Sight.Count> counts = new ArrayList<>();
     for (Sight sight : Sight.values()) {
       int times =
@@ -127,15 +125,9 @@ final class Storm {
             case LARGE_VALUE -> target.load().takeUses(ClientFeature.PADDING);
             default -> steps.sights.take(sight);
           };
-      boolean isPossible = times > 0 || operator.mayShow(sight, faults);
-      boolean needsRegisters =
-          sight == Sight.DELETED_KEY
-              || sight == Sight.REPEATED_WRITE
-              || (sight == Sight.LARGE_VALUE && !isPossible);
-      boolean needsRestarts = sight == Sight.TORN_WRITE || sight == Sight.EMPTY_LOG_RESTART;
-      if ((hasRegisters || !needsRegisters)
-          && (target.system().traits().keepsData() || !needsRestarts)) {
-        counts.add(new Sight.Count(sight, times, isPossible));
+      Operator.Reach reach = times > 0 ? Operator.Reach.POSSIBLE : operator.reach(sight);
+      if (reach != Operator.Reach.OUT_OF_PLACE) {
+        counts.add(new Sight.Count(sight, times, reach == Operator.Reach.POSSIBLE));
       }
     }
     return counts;

@@ -49,7 +49,7 @@ class RandomTryTest {
         .map(it -> it.steps().getFirst())
         .forEach(it -> pairs.add(List.of(it.fault(), it.moment())));
 
-    assertEquals(ALL.size() * Moment.values().length, pairs.size());
+    assertEquals(ALL.size() * RandomTry.OPENINGS.size(), pairs.size());
   }
 
   private static Set<Object> parts(RandomTry drawn) {

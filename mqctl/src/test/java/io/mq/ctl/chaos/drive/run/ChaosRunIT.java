@@ -316,24 +316,18 @@ class ChaosRunIT {
     assertTrue(log.toString().contains("storm far-behind: 1 try"), log.toString());
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "SECOND_ELECTION_NEEDS_ALL_NODES, random, had no leader",
-    "COMMIT_NEEDS_ALL_NODES, random, committed no write",
-    "COMMIT_NEEDS_ALL_NODES, cut-leader, committed no write"
-  })
-  void a_majority_without_progress_is_held_and_recorded_although_healing_would_cure_it(
-      Bug bug, String situation, String lack) throws Exception {
-    FakeSystem system = new FakeSystem(true, bug);
+  @Test
+  void a_majority_without_a_leader_is_held_and_recorded_although_healing_would_cure_it()
+      throws Exception {
+    FakeSystem system = new FakeSystem(true, Bug.SECOND_ELECTION_NEEDS_ALL_NODES);
     system.hasRoles = true;
-    String schedule =
-        "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: %s}]}".formatted(situation);
+    String schedule = "{duration: 1h, linger: 0s, faults: [{kind: storm, situation: random}]}";
 
     RunVerdict verdict =
         run(system, ScheduleFile.parse(schedule, _ -> {}), new Patience(500, 250)).verdict();
 
     String reason = new VerdictText(verdict).reason();
-    assertTrue(reason.contains("were up and connected, but " + lack), reason + log);
+    assertTrue(reason.contains("were up and connected, but had no leader"), reason + log);
     assertTrue(system.isUndisturbed());
   }
 

@@ -141,7 +141,10 @@ public final class FakeSystem implements SystemUnderTest {
 
   @Override
   public synchronized SystemStatus status() {
-    List<NodeId> free = nodes().stream().filter(it -> !paused.contains(it) && !isCut(it)).toList();
+    List<NodeId> free =
+        nodes().stream()
+            .filter(it -> !stopped.contains(it) && !paused.contains(it) && !isCut(it))
+            .toList();
     boolean needsAll = bugs.contains(Bug.SECOND_ELECTION_NEEDS_ALL_NODES) && roles.hasElected();
     if (needsAll && free.size() < NODES && !free.contains(roles.leader())) {
       isDeadlocked = true;
