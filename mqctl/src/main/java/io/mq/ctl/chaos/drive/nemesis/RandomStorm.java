@@ -279,7 +279,7 @@ final class RandomStorm {
       }
       case SNAPSHOT -> snapshot(order);
       case IDLE -> idle();
-      case RETURN -> deposedReturn();
+      case RETURN -> deposedReturn(step.fault(), random);
     };
   }
 
@@ -460,13 +460,19 @@ final class RandomStorm {
   }
 
   /** Reads may go through a log too, and would make the successor's the longer one. */
-  private Occasion deposedReturn() throws Missed, InterruptedException {
+  private Occasion deposedReturn(FaultKind next, RandomGenerator random)
+      throws Missed, InterruptedException {
     end(_ -> true);
     serve();
     steps.holdReads(true);
     NodeId deposed = leader;
     cut(List.of(deposed), "to leave it with uncommitted writes");
     steps.flood(deposed);
+    if (next.equals(ProcessFaults.KILL)) {
+      // A leader that keeps running may pass these writes on to its successor.
+      steps.sleep(StormSteps.READ_MILLIS);
+      note(inject(next, List.of(deposed), random), "so that its clients give up");
+    }
     serve();
     Occasion caughtUp = catchUp(deposed);
     // Only two equal answers show where its log ends.
