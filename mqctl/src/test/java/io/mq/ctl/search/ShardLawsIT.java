@@ -5,9 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.mq.ctl.chaos.events.Cued.FaultMissed;
+import io.mq.ctl.chaos.events.Cued.PointReached;
 import io.mq.ctl.search.loop.Entry;
 import io.mq.ctl.search.loop.Replay;
 import io.mq.ctl.search.model.Attempt;
+import io.mq.ctl.search.model.KnownPoint;
 import io.mq.ctl.search.model.Options;
 import io.mq.ctl.search.model.Result;
 import io.mq.ctl.search.model.Shard;
@@ -159,6 +161,68 @@ class ShardLawsIT {
 
     assertEquals(List.of(), whole.progress().open().stream().map(Attempt::key).toList());
     assertEquals(Status.OK, whole.status(), whole.verdict());
+  }
+
+  /** A node rewrites its file regularly, but only by chance while it catches up. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void routine_calls_that_fall_into_the_catch_up_of_only_some_shards_are_covered(long seed) {
+    Random random = new Random(seed * 7_919);
+    List<String> calls =
+        List.of("create wal.tmp after rename", "write wal.tmp after create", "sync . after rename");
+    Model model =
+        new Model("replicas", 0)
+            .nodes(3)
+            .with(it -> it.elects = true)
+            .at("n1 n2 n3", Model.Occasion.WORK, 500, 0, calls);
+    int count = random.nextInt(2, 5);
+    int seer = random.nextInt(count) + 1;
+    List<SimulatedSearch> shards = new ArrayList<>();
+    for (int number = 1; number <= count; number++) {
+      boolean hasLuck = number == seer || random.nextInt(4) == 0;
+      shards.add(
+          new SimulatedSearch(model, number, OPTIONS.in(new Shard(number, count)))
+              .rewriting((script, run) -> withRareCatchUp(script, run, hasLuck))
+              .call(Stories.HOURS));
+    }
+
+    SimulatedSearch whole = merged(model, shards);
+
+    assertTrue(
+        whole.progress().plan().catalog.all().stream()
+            .anyMatch(it -> it.occasion() == KnownPoint.Occasion.CATCHING_UP));
+    assertEquals(List.of(), whole.progress().open().stream().map(Attempt::key).toList());
+  }
+
+  /** Lets each point come once after a plain long outage, and only in a lucky shard. */
+  private static Result withRareCatchUp(Task.Script script, Result run, boolean hasLuck) {
+    if (script.moves().stream().noneMatch(it -> it.aim().isEmpty() && it.forMillis() >= 10_000)) {
+      return run;
+    }
+    Result.Sights seen = run.sights();
+    boolean isLucky = hasLuck && script.moves().stream().allMatch(it -> it.aim().isEmpty());
+    return new Result(
+        run.outcome(),
+        run.isWell(),
+        run.isStarved(),
+        run.tookMillis(),
+        run.faults(),
+        run.tests(),
+        new Result.Sights(
+            seen.points().stream()
+                .filter(_ -> isLucky)
+                .map(it ->
+                    new PointReached(it.time(), it.node(), it.point(), 1, it.time(), 0, false))
+                .toList(),
+            false,
+            seen.starts(),
+            seen.readyNanos(),
+            seen.loadEndNanos(),
+            false,
+            seen.ended(),
+            seen.empty(),
+            seen.topology()),
+        run.observed());
   }
 
   @ParameterizedTest

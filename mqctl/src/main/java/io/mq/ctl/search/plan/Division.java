@@ -68,10 +68,7 @@ record Division(Knowledge known, Plan plan) {
     if (dealt((isSplit ? attempt.key().inPass(1) : point.key()).toString()) == Claim.OWN) {
       return Claim.OWN;
     }
-    // A node catches up once in an outage, so there a count says nothing.
-    boolean isRoutine =
-        point.occasion() == KnownPoint.Occasion.CATCHING_UP && plan.catalog.comesAtWork(point);
-    return isRoutine || point.count() >= COMMON_COUNT ? Claim.FOREIGN : Claim.UNLESS_COMMON;
+    return point.count() >= COMMON_COUNT ? Claim.FOREIGN : Claim.UNLESS_COMMON;
   }
 
   /** Returns true if each shard goes the way on which this one has found a point. */
