@@ -90,7 +90,6 @@ final class RealNode {
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
     Process started = builder.start();
     // Ctrl-C reaches no other session.
-
     Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
     process = started;
     paused = false;

@@ -139,14 +139,14 @@ final class RandomStorm {
     List<NodeId> victims = victims(step, occasion.node(), order);
     if (step.order() == Order.TRANSFER_BEFORE_FAULT
         || step.order() == Order.SNAPSHOT_BEFORE_FAULT) {
-      give(step.order(), victims, order);
+      give(step, victims, order);
     }
     Active fault = inject(step.fault(), victims, random);
     note(fault, occasion.words());
     count(step, occasion, fault);
     if (step.order() == Order.TRANSFER_DURING_FAULT
         || step.order() == Order.SNAPSHOT_DURING_FAULT) {
-      give(step.order(), victims, order);
+      give(step, victims, order);
     }
     hold(step, fault, random);
     // A cut that has brought about the moment stays or ends with the fault.
@@ -191,8 +191,9 @@ final class RandomStorm {
     steps.sights.add(sight);
   }
 
-  private void give(Order request, List<NodeId> victims, List<NodeId> order)
+  private void give(Step step, List<NodeId> victims, List<NodeId> order)
       throws Missed, InterruptedException {
+    Order request = step.order();
     if (request == Order.SNAPSHOT_BEFORE_FAULT || request == Order.SNAPSHOT_DURING_FAULT) {
       var _ = operator.snapshot(free());
       return;
@@ -203,7 +204,7 @@ final class RandomStorm {
             .filter(it -> !it.equals(old))
             .findFirst()
             .orElseThrow();
-    if (!free().contains(old) || !operator.transfer(old, successor)) {
+    if (!free().contains(old) || !transfer(old, successor, step.links())) {
       return;
     }
     if (!free().contains(successor)) {
@@ -212,6 +213,31 @@ final class RandomStorm {
       leader = successor;
       see(Sight.TRANSFER);
     }
+  }
+
+  /**
+   * On slow links, the old leader hears late that it has a successor. A transfer needs no timeout,
+   * so a lease has not ended by then, and must have been given up.
+   */
+  private boolean transfer(NodeId old, NodeId successor, Links links)
+      throws Missed, InterruptedException {
+    if (links != Links.SLOW || !operator.supports(ClientFeature.TRANSFER_LEADER)) {
+      return operator.transfer(old, successor);
+    }
+    long millis = steps.linkMillis(3);
+    Item slow = steps.delay(List.of(old), "in", millis);
+    steps.note(round, "delay of " + name(old) + ", so that it hears late of its successor");
+    boolean isTaken = operator.transfer(old, successor);
+    var _ =
+        steps.within(
+            isTaken ? 3 * millis : 0,
+            () -> {
+              steps.flood(successor);
+              target.load().aimed().readLatest(steps.index(old));
+              return false;
+            });
+    steps.end(slow);
+    return isTaken;
   }
 
   /**

@@ -83,7 +83,7 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, Set<Habit> habits, List<
     UNTIL_COMMIT
   }
 
-  /** The state of the links while an election or a catch-up is brought about. */
+  /** The state of the links while an election, a catch-up or a transfer is brought about. */
   enum Links {
     SOUND,
     SLOW,
@@ -245,6 +245,7 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, Set<Habit> habits, List<
     FaultKind kill = allowed.contains(ProcessFaults.KILL) ? ProcessFaults.KILL : any;
     FaultKind away = random.nextBoolean() ? cut : kill;
     Links lossy = allowed.contains(LinkFaults.RESET) ? Links.LOSSY : Links.SOUND;
+    Links slow = allowed.contains(LinkFaults.DELAY) ? Links.SLOW : Links.SOUND;
     Victims victims = oneOf(VICTIMS, random);
     return switch (aim) {
       case LOSSY_CATCH_UP -> List.of(Step.plain(Moment.CATCH_UP, any, victims, seed).on(lossy));
@@ -260,7 +261,9 @@ record RandomTry(boolean hasSlowLinks, boolean isQuiet, Set<Habit> habits, List<
                   .ordering(Order.TRANSFER_DURING_FAULT));
       case TRANSFER ->
           List.of(
-              Step.plain(Moment.WRITES, any, victims, seed).ordering(Order.TRANSFER_BEFORE_FAULT));
+              Step.plain(Moment.WRITES, any, victims, seed)
+                  .on(slow)
+                  .ordering(Order.TRANSFER_BEFORE_FAULT));
       case TRUNCATED_LOG -> List.of(Step.plain(Moment.WRITES, cut, Victims.ITS_MINORITY, seed));
       // What a snapshot lacks shows in a node that has needed one.
       case INSTALLED_SNAPSHOT, DELETED_KEY, REPEATED_WRITE, LARGE_VALUE ->
