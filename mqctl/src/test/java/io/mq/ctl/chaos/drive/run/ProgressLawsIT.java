@@ -71,7 +71,11 @@ class ProgressLawsIT {
         SITUATIONS.stream().filter(it -> it != Situation.STAGGERED_STOPS).toList(),
         new Patience(500, 250),
         (verdict, story) ->
-            assertTrue(new VerdictText(verdict).reason().contains("but committed no write"), story),
+            assertTrue(
+                new VerdictText(verdict)
+                    .reason()
+                    .contains("were up and connected, but committed no write"),
+                story),
         Bug.COMMIT_NEEDS_ALL_NODES);
   }
 
